@@ -40,30 +40,29 @@ export function register(
   const existingId = state.idOf(context, newSchema.content)
   // With the defaults filled in, the schema may turn out to exist after all.
   const acceptsExistingId = request.id === undefined || request.id === existingId
-  if ((request.version ?? anyVersion) === anyVersion && acceptsExistingId) {
+  const acceptsAnyVersion = (request.version ?? anyVersion) === anyVersion
+  if (acceptsAnyVersion && acceptsExistingId) {
     const sameVersion = findSameSchema(state, parsedVersions, subject, newSchema, { isNormalized })
     if (sameVersion !== undefined) return { changes: [], result: sameVersion }
   }
   checkCapacity(state, subject, newSchema.content.schema)
   if (!isImport) {
-    const problems = describeIncompatibilities(
-      state,
-      parsedVersions,
-      subject,
-      newSchema,
-      versions.filter(it => !it.isDeleted),
-    )
-    if (problems.length > 0)
-      throw new RegistryError(
-        registryCodes.incompatible,
-        `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${problems.join(', ')}]`,
-        problems[0],
-      )
+    const activeVersions = versions.filter(it => !it.isDeleted)
+    rejectIfIncompatible(subject, describeIncompatibilities(state, parsedVersions, subject, newSchema, activeVersions))
   }
   const version = chooseVersionNumber(request, nextVersion, isImport)
   const id = request.id ?? existingId ?? state.highestId(context) + 1
   if (request.id !== undefined) checkId(state, context, id, newSchema.content)
   return addVersion(state, { subject, version, id, content: newSchema.content, isDeleted: false })
+}
+
+function rejectIfIncompatible(subject: string, problems: readonly string[]): void {
+  if (problems.length === 0) return
+  throw new RegistryError(
+    registryCodes.incompatible,
+    `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${problems.join(', ')}]`,
+    problems[0],
+  )
 }
 
 /** Finds the existing version with this schema, and with the requested id and version number, if any. */
@@ -78,20 +77,32 @@ function findExisting(
   // If the subject's settings add metadata or rules, the request cannot be compared until those have been applied.
   const hasConfiguredAdditions = [defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet].some(it => it !== undefined)
   if (request.schema.trim() === '' || hasConfiguredAdditions) return undefined
-  const found = findSameSchema(state, parsedVersions, subject, parseSchemaRequest(state, subject, request, { isNormalized }), {
-    isNormalized,
-  })
-  if (found === undefined || (request.id !== undefined && request.id !== found.id)) return undefined
+  const requestedSchema = parseSchemaRequest(state, subject, request, { isNormalized })
+  const found = findSameSchema(state, parsedVersions, subject, requestedSchema, { isNormalized })
+  if (found === undefined) return undefined
+  const requestsOtherId = request.id !== undefined && request.id !== found.id
+  return requestsOtherId ? undefined : matchRequestedVersion(state, subject, request, found)
+}
+
+/** `found` has the requested schema. Returns the version that also satisfies the request's version number, if there is one. */
+function matchRequestedVersion(
+  state: RegistryView,
+  subject: string,
+  request: SchemaRequest,
+  found: StoredVersion,
+): StoredVersion | undefined {
   const requestedVersion = request.version ?? anyVersion
   if (requestedVersion === anyVersion) return found
-  if (requestedVersion === latestVersion)
-    return found === state.versionsOf(subject).findLast(it => !it.isDeleted) ? found : undefined
+  if (requestedVersion === latestVersion) {
+    const latest = state.versionsOf(subject).findLast(it => !it.isDeleted)
+    return found === latest ? found : undefined
+  }
   // What remains is a specific version number. It only matches for an import that repeats the stored id and content.
   if (request.id === undefined) return undefined
   const stored = state.version(subject, requestedVersion)
-  return stored?.isDeleted === false && stored.id === found.id && computeGuid(stored.content) === computeGuid(found.content)
-    ? stored
-    : undefined
+  if (stored === undefined || stored.isDeleted) return undefined
+  const isSameSchema = stored.id === found.id && computeGuid(stored.content) === computeGuid(found.content)
+  return isSameSchema ? stored : undefined
 }
 
 function checkMode(subject: string, mode: string, { id }: SchemaRequest): void {
@@ -119,13 +130,15 @@ function completeRequest(
   return withDefaults(state, subject, requestWithSchema, previous, nextVersion)
 }
 
+/** Only an import may name another number than the next one. */
 function chooseVersionNumber({ version = anyVersion }: SchemaRequest, nextVersion: number, isImport: boolean): number {
-  if (version > 0 && version !== nextVersion && !isImport)
+  const isSpecificVersion = version > 0
+  if (isSpecificVersion && version !== nextVersion && !isImport)
     throw new RegistryError(
       registryCodes.invalidSchema,
       `Version is not one more than previous version: it is ${version}, not ${nextVersion}`,
     )
-  return version > 0 ? version : nextVersion
+  return isSpecificVersion ? version : nextVersion
 }
 
 /** An id may be reused only for the same schema. */

@@ -33,6 +33,9 @@ type OnResult<Batch> = (batch: Batch, result: BatchResult) => void
  */
 const requestBytesMax = 1_000_000
 
+/** The broker may use all of the request's timeout to wait for its replicas. The client waits this much longer for the response. */
+const responseMarginMs = 5_000
+
 /** Newer versions require a topic id for every topic (KIP-516). */
 const lastVersionWithNames = 12
 /**
@@ -58,18 +61,17 @@ export interface ProduceTarget {
 /** Sends one request with one batch per partition to their common leader, and reports each result. Throws only for bugs. */
 export async function sendProduceRequest<Batch extends EncodedBatch>(
   client: KafkaClient,
-  { settings, nodeId, transactionVersion }: ProduceTarget,
+  target: ProduceTarget,
   batches: readonly Batch[],
   onResult: OnResult<Batch>,
 ): Promise<void> {
-  const transactionalVersions = settings.transactionalId === null ? undefined : versionsByTransactionVersion[transactionVersion]
+  const { settings, nodeId } = target
   const topicIdsByName = new Map(batches.map(({ topic }) => [topic, client.cluster().topics.get(topic)?.topicId ?? zeroUuid]))
-  const usesTopicIds = settings.transactionalId === null && ![...topicIdsByName.values()].includes(zeroUuid)
   const options: SendOptions = {
     connectionName: 'produce',
-    timeoutMs: client.settings.requestTimeoutMs + 5_000,
+    timeoutMs: client.settings.requestTimeoutMs + responseMarginMs,
     ...(batches.some(isZstd) && { versionMin: firstVersionWithZstd }),
-    ...(transactionalVersions ?? { versionMax: usesTopicIds ? produce.versions[1] : lastVersionWithNames }),
+    ...chooseVersions(target, topicIdsByName),
   }
   const body = buildProduceRequest(client, settings, batches, topicIdsByName)
   try {
@@ -90,6 +92,16 @@ export async function sendProduceRequest<Batch extends EncodedBatch>(
       onResult(batch, { error: failure })
     }
   }
+}
+
+/** A transaction dictates the versions. Without one, the newest version is allowed if the ids of all topics are known. */
+function chooseVersions(
+  { settings, transactionVersion }: ProduceTarget,
+  topicIdsByName: ReadonlyMap<string, string>,
+): { readonly versionMin?: number; readonly versionMax: number } {
+  if (settings.transactionalId !== null) return versionsByTransactionVersion[transactionVersion]
+  const isAnyIdUnknown = [...topicIdsByName.values()].includes(zeroUuid)
+  return { versionMax: isAnyIdUnknown ? lastVersionWithNames : produce.versions[1] }
 }
 
 /**
@@ -150,12 +162,15 @@ function reportResponse<Batch extends EncodedBatch>(
     if (partitionResponse !== undefined)
       client.noteLeader({ topic, partition }, partitionResponse.currentLeader, response.nodeEndpoints)
     const leaderAfter = findKnownLeader(client, batch)
-    const hasNewLeader =
-      leaderAfter.leaderId >= 0 && leaderAfter.leaderId !== nodeId && leaderAfter.leaderEpoch > leaderBefore.leaderEpoch
+    const hasNewLeader = isLedByOtherBroker(leaderAfter, nodeId) && leaderAfter.leaderEpoch > leaderBefore.leaderEpoch
     const batchResult = toBatchResult(client, nodeId, { topic, partition }, partitionResponse)
     onResult(batch, 'error' in batchResult ? { ...batchResult, hasNewLeader } : batchResult)
   }
 }
+
+/** A negative `leaderId` means that no leader is known. */
+const isLedByOtherBroker = ({ leaderId }: { readonly leaderId: number }, nodeId: number): boolean =>
+  leaderId >= 0 && leaderId !== nodeId
 
 function findKnownLeader(client: KafkaClient, at: { readonly topic: string; readonly partition: number }) {
   return client.cluster().topics.get(at.topic)?.partitions[at.partition] ?? { leaderId: -1, leaderEpoch: -1 }
@@ -175,8 +190,8 @@ function toBatchResult(
   if (error === 'DUPLICATE_SEQUENCE_NUMBER') return { baseOffset: -1, appendTimeMs: -1 }
   const failure = new KafkaClientError(error, { api: produce.name, ...context }, describeError(partitionResponse))
   // Mark the metadata as stale only if no other leader is known. A refresh could undo a newer leader that the response has named.
-  const { leaderId } = findKnownLeader(client, context)
-  if (failure.retriable && (leaderId === nodeId || leaderId < 0)) client.noteFailure(failure)
+  const isOtherLeaderKnown = isLedByOtherBroker(findKnownLeader(client, context), nodeId)
+  if (failure.retriable && !isOtherLeaderKnown) client.noteFailure(failure)
   return { error: failure }
 }
 

@@ -28,8 +28,10 @@ export async function requestApiRanges(link: Pick<Link, 'call'>, firstVersion = 
   }
   let response = await awaitFirstResponse(link.call(apiVersions, firstVersion, request))
   if (response.errorCode === errorCode('UNSUPPORTED_VERSION')) {
-    const peerVersionMax = response.apiKeys.find(entry => entry.apiKey === apiVersions.key)?.maxVersion ?? 0
-    response = await link.call(apiVersions, Math.min(Math.max(peerVersionMax, 0), firstVersion), request)
+    // Every peer knows version 0, so that is used if the response names no valid version.
+    const namedVersion = response.apiKeys.find(entry => entry.apiKey === apiVersions.key)?.maxVersion
+    const retryVersion = namedVersion === undefined || namedVersion < 0 ? 0 : Math.min(namedVersion, firstVersion)
+    response = await link.call(apiVersions, retryVersion, request)
   }
   if (response.errorCode !== 0) throw new ConnectionLost(`ApiVersions: ${errorName(response.errorCode)}`)
   const byKey = new Map(response.apiKeys.map(entry => [entry.apiKey, [entry.minVersion, entry.maxVersion] as const]))
@@ -60,6 +62,9 @@ function findNewestCommonVersion(
   versionMax = Infinity,
 ): number | undefined {
   if (peerRange === undefined) return undefined
-  const version = Math.min(api.versions[1], peerRange[1], versionMax)
-  return version >= Math.max(oldestRequestVersion(api), peerRange[0]) ? version : undefined
+  const [peerOldest, peerNewest] = peerRange
+  const ownNewest = api.versions[1]
+  const newestCommon = Math.min(ownNewest, peerNewest, versionMax)
+  const oldestCommon = Math.max(oldestRequestVersion(api), peerOldest)
+  return newestCommon >= oldestCommon ? newestCommon : undefined
 }

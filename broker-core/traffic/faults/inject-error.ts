@@ -20,20 +20,28 @@ import { type Body, partsOf, topicFieldsByApi, type TopicPart, withOnly } from '
 /** Fails a request with the fault's error, with the side effects that it has in Kafka. Returns null if the request is not hit. */
 export function injectError(request: MatchedRequest, fault: Fault): Promise<ReplyChunks> | null {
   const { api, body, header, matchesTopic } = request
+  // Returns undefined if Kafka could never return the fault's error for such a request.
+  const findError = (requestBody: Body) => resolveError(api.name, header.apiVersion, requestBody, fault.error as KafkaErrorName)
   // Fetch, Metadata and OffsetFetch don't always list their topics, so the error is put into the broker's real response.
-  const isRead = failedReads.has(api)
-  const isAcknowledgement = 'shareSessionEpoch' in body && acknowledgementErrors.some(it => it === fault.error)
+  if (failedReads.has(api)) {
+    const readError = findError(body)
+    return readError === undefined ? null : failRead(request, fault, readError)
+  }
+
   // If the fault is limited to a topic, these are the names of the fields that list the topics in this API.
   const topicFields = fault.topic === undefined ? undefined : topicFieldsByApi[api.name]
-  if (!isRead && topicFields !== undefined && !partsOf(body, topicFields.request).some(matchesTopic)) return null
-  const selectedBody = isRead || topicFields === undefined ? body : withOnly(body, topicFields.request, matchesTopic)
-  // Undefined if Kafka could never return this error for this request.
-  const error = resolveError(api.name, header.apiVersion, selectedBody, fault.error as KafkaErrorName)
+  const lacksFaultTopic = topicFields !== undefined && !partsOf(body, topicFields.request).some(matchesTopic)
+  if (lacksFaultTopic) return null
+  const selectedBody = topicFields === undefined ? body : withOnly(body, topicFields.request, matchesTopic)
+  const error = findError(selectedBody)
   if (error === undefined) return null
-  if (isRead) return failRead(request, fault, error)
-  // Share session errors apply to the whole request.
+
+  // `split` is set if only some of the request's topics fail. Share session errors apply to the whole request.
   const split = topicFields === undefined || api.name.startsWith('Share') ? undefined : splitTopics(request, topicFields)
-  const errorResponse = buildInjectedError(api, header.apiVersion, split === undefined ? body : selectedBody, errorCode(error))
+  const failingBody = split === undefined ? body : selectedBody
+  const errorResponse = buildInjectedError(api, header.apiVersion, failingBody, errorCode(error))
+
+  const isAcknowledgement = 'shareSessionEpoch' in body && acknowledgementErrors.some(it => it === fault.error)
   if (isAcknowledgement) return request.takeHit() ? failAcknowledgements(request, error) : null
   // With some errors, such as a timeout, the request takes effect although it fails.
   if (fault.applied === true || isAlwaysApplied(api.name, error)) return failAfterwards(request, errorResponse, split)
@@ -111,9 +119,11 @@ async function failRead(request: MatchedRequest, fault: Fault, error: KafkaError
   const { api, body, header, matchesTopic } = request
   // Kafka auto-creates a topic while it reports one of these two errors, and with no other.
   const mayCreate = error === 'UNKNOWN_TOPIC_OR_PARTITION' || error === 'LEADER_NOT_AVAILABLE'
-  const wouldCreate =
-    body['allowAutoTopicCreation'] === true && header.apiVersion >= 4 && partsOf(body, ['topics']).some(matchesTopic)
-  const frame = wouldCreate && !mayCreate ? reencodeRequest(request, { ...body, allowAutoTopicCreation: false }) : request.frame
+  // A Metadata request can turn auto-creation off only from version 4 on.
+  const canPreventCreation = header.apiVersion >= 4
+  const wouldCreate = body['allowAutoTopicCreation'] === true && partsOf(body, ['topics']).some(matchesTopic)
+  const preventsCreation = wouldCreate && !mayCreate && canPreventCreation
+  const frame = preventsCreation ? reencodeRequest(request, { ...body, allowAutoTopicCreation: false }) : request.frame
   const reply = await request.passOn(frame)
   if (reply === undefined) return reply
   const response = decodeReply(request, reply)

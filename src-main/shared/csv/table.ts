@@ -42,12 +42,20 @@ function readSeparatorLine(text: string): Separator | undefined {
   return match?.[1] as Separator | undefined
 }
 
-interface ScoredLayout extends TableLayout {
-  /** The number of known names in the header row. */
+/** How well a row suits as the header. */
+interface Score {
+  /** The number of known names in the row. */
   readonly known: number
-  /** The number of non-empty cells in the header row. */
+  /** The number of non-empty cells in the row. */
   readonly width: number
 }
+
+interface ScoredRow extends Score {
+  readonly row: CsvRow
+}
+
+/** A layout with the score of its header row. */
+type ScoredLayout = TableLayout & Score
 
 const isBetter = (one: ScoredLayout, other: ScoredLayout): boolean =>
   one.known === other.known ? one.width > other.width : one.known > other.known
@@ -59,24 +67,33 @@ function scoreLayout(sample: string, separator: Separator, countKnownNames: (nam
     known: countKnownNames(headerNames(row)),
     width: row.cells.filter(it => it.text.trim() !== '').length,
   }))
-  const widest = Math.max(0, ...scoredRows.map(it => it.width))
-  const mostKnown = Math.max(0, ...scoredRows.map(it => it.known))
-  const candidate = scoredRows.find(it => (mostKnown > 0 ? it.known === mostKnown : it.width === widest))
-  // A candidate below a row that is just as wide is a data row that happens to contain a known name. The first row is used instead.
-  const isBelowData =
-    candidate !== undefined &&
-    scoredRows.slice(0, scoredRows.indexOf(candidate)).some(it => it.width > 1 && it.width >= candidate.width)
-  const header = isBelowData ? scoredRows[0] : candidate
+  const header = chooseHeaderRow(scoredRows)
+  if (header === undefined) return { separator, isSpaced: false, isQuoted: false, head: null, known: 0, width: 0 }
   return {
     separator,
-    isSpaced:
-      header !== undefined && header.row.cells.length > 1 && header.row.cells.slice(1).every(cell => /^ \S/.test(cell.text)),
-    isQuoted: header?.row.cells.every(cell => cell.quoted || cell.text === '') === true,
-    head: header?.row ?? null,
-    known: header?.known ?? 0,
-    width: header?.width ?? 0,
+    isSpaced: hasSpaceAfterSeparators(header.row),
+    isQuoted: header.row.cells.every(cell => cell.quoted || cell.text === ''),
+    head: header.row,
+    known: header.known,
+    width: header.width,
   }
 }
+
+/** Returns the first row with the most known names or, if no name is known, the first of the widest rows. */
+function chooseHeaderRow(rows: readonly ScoredRow[]): ScoredRow | undefined {
+  const mostKnown = Math.max(0, ...rows.map(it => it.known))
+  const widest = Math.max(0, ...rows.map(it => it.width))
+  const candidate = mostKnown > 0 ? rows.find(it => it.known === mostKnown) : rows.find(it => it.width === widest)
+  if (candidate === undefined) return undefined
+  // A candidate below a row that is just as wide is a data row that happens to contain a known name. The first row is used instead.
+  // Rows with a single cell don't count, because they may be titles or notes.
+  const rowsAbove = rows.slice(0, rows.indexOf(candidate))
+  const isDataRow = rowsAbove.some(it => it.width > 1 && it.width >= candidate.width)
+  return isDataRow ? rows[0] : candidate
+}
+
+const hasSpaceAfterSeparators = ({ cells }: CsvRow): boolean =>
+  cells.length > 1 && cells.slice(1).every(cell => /^ \S/.test(cell.text))
 
 function parseFirstRows(sample: string, separator: Separator): CsvRow[] {
   const rows: CsvRow[] = []

@@ -16,28 +16,39 @@ const retryTimeoutMs = 15_000
 /** A failed authentication counts as recent for this long. */
 const lockedOutForMs = 4 * retryTimeoutMs
 
-/** Whether the rejections began before an injected fault ended, and stopped within a second of its end. */
+/** An attempt that is under way when a fault ends may still be rejected. Rejections within this time are attributed to the fault. */
+const faultGraceMs = 1_000
+/** A more recent rejection is described as "just now". */
+const justNowMs = 2_000
+
+/** A client that has never authenticated gets the time 0, which is before any rejection or fault. */
+const getLastSignInMs = ({ lastSignInMs }: ClientView): number => lastSignInMs ?? 0
+
+/** Whether the rejections began before an injected fault ended, and stopped when it did. */
 function endedWithFault(injected: InjectedFaultView | null, { firstMs, lastMs }: NonNullable<ClientView['refusal']>): boolean {
-  const untilMs = injected?.untilMs ?? Number.NEGATIVE_INFINITY
-  return firstMs <= untilMs && lastMs <= untilMs + 1_000
+  if (injected === null || injected.untilMs === null) return false
+  return firstMs <= injected.untilMs && lastMs <= injected.untilMs + faultGraceMs
 }
 
 /** Whether the client has recently failed to authenticate, other than because of a fault that has since ended. */
-export const isLockedOut = ({ lastSignInMs, refusal }: ClientView, injected: InjectedFaultView | null, nowMs: number): boolean =>
-  refusal?.step === 'sign-in' &&
-  refusal.lastMs > (lastSignInMs ?? 0) &&
-  nowMs - refusal.lastMs < lockedOutForMs &&
-  !endedWithFault(injected, refusal)
+export function isLockedOut(client: ClientView, injected: InjectedFaultView | null, nowMs: number): boolean {
+  const { refusal } = client
+  if (refusal?.step !== 'sign-in') return false
+  const hasLastAttemptFailed = refusal.lastMs > getLastSignInMs(client)
+  const isRecent = nowMs - refusal.lastMs < lockedOutForMs
+  return hasLastAttemptFailed && isRecent && !endedWithFault(injected, refusal)
+}
 
 export function summarizeClient(client: ClientView, injected: InjectedFaultView | null, nowMs: number): ClientSummary {
-  const { connections, lastSignInMs, refusal } = client
+  const { connections, refusal } = client
   if (refusal === null) return summarizeAcceptedClient(client, injected)
   const sinceRejectionMs = nowMs - refusal.lastMs
-  const when = sinceRejectionMs < 2_000 ? 'just now' : formatAgo(refusal.lastMs, nowMs)
+  const when = sinceRejectionMs < justNowMs ? 'just now' : formatAgo(refusal.lastMs, nowMs)
   const howOften = refusal.count === 1 ? 'once,' : `${plural(refusal.count, 'time')}, most recently`
   const rejectionText = `Rejected ${howOften} ${when}: ${refusal.reason}.`
   const hasEndedWithFault = endedWithFault(injected, refusal)
-  const hasAuthenticatedSince = (lastSignInMs ?? 0) > refusal.lastMs
+  const hasAuthenticatedSince = getLastSignInMs(client) > refusal.lastMs
+  // A client that lacks a permission stays connected, so only the end of the fault shows that it has recovered.
   const hasRecovered = connections > 0 && (refusal.step === 'permission' ? hasEndedWithFault : hasAuthenticatedSince)
   if (hasRecovered)
     return { text: `${refusal.step === 'permission' ? 'Connected' : 'Reconnected'}. ${rejectionText}`, tone: 'good' }
@@ -52,25 +63,36 @@ function describeRetries(rejectionCount: number, sinceRejectionMs: number): stri
   return rejectionCount > 1 ? ' Still retrying.' : ''
 }
 
-/** Summarizes a client that has not been rejected. `backAtMs` is when it first authenticated again after the fault began. */
-function summarizeAcceptedClient(
-  { backAtMs, connections, lastSignInMs, user }: ClientView,
-  injected: InjectedFaultView | null,
-): ClientSummary {
-  const hasAuthenticatedSinceFault = injected !== null && (lastSignInMs ?? 0) >= injected.sinceMs
-  const wasCutOff = injected !== null && !hasAuthenticatedSinceFault && disconnectsUser(injected.mishap, user)
-  if (wasCutOff && injected.untilMs === null)
-    return { text: 'Lost its connections and has not authenticated again.', tone: 'warn' }
-  if (wasCutOff) return { text: 'Has not reconnected.', tone: 'warn' }
-  const isBackAfterFault = injected !== null && backAtMs !== null && backAtMs >= (injected.untilMs ?? Number.POSITIVE_INFINITY)
-  if (isBackAfterFault && disconnectsUser(injected.mishap, user))
-    return { text: `Reconnected after ${formatDuration(backAtMs - injected.sinceMs)}.`, tone: 'good' }
-  const skippedCheck =
-    injected?.untilMs === null && hasAuthenticatedSinceFault ? skippedCheckByFault[injected.mishap.kind] : undefined
-  if (skippedCheck !== undefined) return { text: `Connected anyway, because it does not verify ${skippedCheck}.`, tone: 'warn' }
-  return connections > 0
+/** Summarizes a client that has not been rejected. */
+function summarizeAcceptedClient(client: ClientView, injected: InjectedFaultView | null): ClientSummary {
+  const faultEffect = injected === null ? undefined : summarizeFaultEffect(client, injected)
+  if (faultEffect !== undefined) return faultEffect
+  return client.connections > 0
     ? { text: 'Connected, with no requests denied.', tone: 'good' }
     : { text: 'Disconnected.', tone: undefined }
+}
+
+/** Returns undefined if there is no effect to report. `backAtMs` is when the client first authenticated again after the fault began. */
+function summarizeFaultEffect(client: ClientView, injected: InjectedFaultView): ClientSummary | undefined {
+  const { mishap: fault, sinceMs, untilMs } = injected
+  const { backAtMs, user } = client
+  const wasDisconnected = disconnectsUser(fault, user)
+  const isFaultActive = untilMs === null
+  const hasAuthenticatedSinceFault = getLastSignInMs(client) >= sinceMs
+  if (!hasAuthenticatedSinceFault) {
+    if (!wasDisconnected) return undefined
+    return {
+      text: isFaultActive ? 'Lost its connections and has not authenticated again.' : 'Has not reconnected.',
+      tone: 'warn',
+    }
+  }
+  if (isFaultActive) {
+    const skippedCheck = skippedCheckByFault[fault.kind]
+    if (skippedCheck === undefined) return undefined
+    return { text: `Connected anyway, because it does not verify ${skippedCheck}.`, tone: 'warn' }
+  }
+  const isBackAfterFault = wasDisconnected && backAtMs !== null && backAtMs >= untilMs
+  return isBackAfterFault ? { text: `Reconnected after ${formatDuration(backAtMs - sinceMs)}.`, tone: 'good' } : undefined
 }
 
 /** What a client cannot be verifying, if it manages to connect while such a fault is active. */

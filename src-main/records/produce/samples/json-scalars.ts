@@ -22,6 +22,7 @@ export function createNumber(schemas: readonly Schema[], isInteger: boolean, nam
   return roundToMultiple(bounded, schemas, { low, high }, isInteger)
 }
 
+/** Both bounds are inclusive. A side without a bound is -Infinity or Infinity. */
 interface Bounds {
   readonly low: number
   readonly high: number
@@ -54,8 +55,20 @@ function roundToMultiple(bounded: number, schemas: readonly Schema[], { low, hig
 /** Turns 0.30000000000000004 into 0.3. */
 const trimRoundingError = (number: number): number => (Number.isInteger(number) ? number : Number(number.toPrecision(15)))
 
-/** Both bounds are inclusive. */
+/** The strictest value of each keyword among the schemas. A minimum that none of them sets is -Infinity, and such a maximum is Infinity. */
+interface Limits {
+  readonly minimum: number
+  readonly maximum: number
+  readonly exclusiveMinimum: number
+  readonly exclusiveMaximum: number
+}
+
 function findBounds(schemas: readonly Schema[], isInteger: boolean): Bounds {
+  const limits = findStrictestLimits(schemas)
+  return isInteger ? toIntegerBounds(limits) : toFloatBounds(limits)
+}
+
+function findStrictestLimits(schemas: readonly Schema[]): Limits {
   // `exclusiveMinimum` is usually a number. In draft 4 of JSON Schema it is a flag, which makes `minimum` exclusive. Maximums are alike.
   function listExclusiveBound(exclusive: unknown, inclusive: number | undefined): number[] {
     if (typeof exclusive === 'number') return [exclusive]
@@ -66,14 +79,26 @@ function findBounds(schemas: readonly Schema[], isInteger: boolean): Bounds {
   const isInt32 = listKeywordValues(schemas, 'format').includes('int32')
   const minimum = Math.max(...listKeywordValues(schemas, 'minimum'), isInt32 ? -(2 ** 31) : -Infinity)
   const maximum = Math.min(...listKeywordValues(schemas, 'maximum'), isInt32 ? 2 ** 31 - 1 : Infinity)
-  if (isInteger)
-    return {
-      low: Math.max(Math.ceil(minimum), Math.floor(exclusiveMinimum) + 1),
-      high: Math.min(Math.floor(maximum), Math.ceil(exclusiveMaximum) - 1),
-    }
-  const width = Math.min(maximum, exclusiveMaximum) - Math.max(minimum, exclusiveMinimum)
-  // Stay 0.01 away from an exclusive bound, or less if the range is too narrow for that.
-  const margin = width > 0.02 ? 0.01 : width / 4
+  return { minimum, maximum, exclusiveMinimum, exclusiveMaximum }
+}
+
+/** Example: { minimum: 1.5, exclusiveMaximum: 10 } → 2 to 9. */
+function toIntegerBounds({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Limits): Bounds {
+  const firstAboveExclusive = Math.floor(exclusiveMinimum) + 1
+  const lastBelowExclusive = Math.ceil(exclusiveMaximum) - 1
+  return { low: Math.max(Math.ceil(minimum), firstAboveExclusive), high: Math.min(Math.floor(maximum), lastBelowExclusive) }
+}
+
+/** The distance that a float keeps from an exclusive limit, if the range is wide enough. */
+const usualMargin = 0.01
+
+/** Example: { minimum: 1.5, exclusiveMaximum: 10 } → 1.5 to 9.99. */
+function toFloatBounds({ minimum, maximum, exclusiveMinimum, exclusiveMaximum }: Limits): Bounds {
+  const lowerLimit = Math.max(minimum, exclusiveMinimum)
+  const upperLimit = Math.min(maximum, exclusiveMaximum)
+  const width = upperLimit - lowerLimit
+  const hasRoomForBothMargins = width > 2 * usualMargin
+  const margin = hasRoomForBothMargins ? usualMargin : width / 4
   return { low: Math.max(minimum, exclusiveMinimum + margin), high: Math.min(maximum, exclusiveMaximum - margin) }
 }
 

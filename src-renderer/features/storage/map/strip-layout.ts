@@ -39,17 +39,21 @@ const viewBytesMin = 16
 
 /** Walks through the visible items. Each piece takes items until it is at least `pieceWidthMin` pixels wide. */
 export function layoutStripPieces(items: readonly StripItem[], view: StripView, widthPx: number): StripPiece[] {
+  if (items.length === 0) return []
   const pixelsPerByte = widthPx / Math.max(1, view.to - view.from)
   const pieces: StripPiece[] = []
-  let firstIndex = Math.min(firstInView(items, view), items.length - 1)
-  for (let index = Math.max(0, firstIndex); index < items.length; index += 1) {
+  const lastIndex = items.length - 1
+  // The first item of the piece that is being collected. If the view lies beyond all items, the last one is drawn.
+  let firstIndex = Math.min(firstInView(items, view), lastIndex)
+  for (let index = firstIndex; index <= lastIndex; index += 1) {
     const item = items[index] as StripItem
     // An empty item at the right edge, such as a new segment, is still drawn.
     const isPastView = item.start >= view.to && item.size > 0
     if (isPastView && pieces.length > 0) break
     const x = ((items[firstIndex] as StripItem).start - view.from) * pixelsPerByte
-    const width = (item.start + item.size - view.from) * pixelsPerByte - x
-    const needsMoreItems = width < pieceWidthMin && index < items.length - 1
+    const endX = (item.start + item.size - view.from) * pixelsPerByte
+    const width = endX - x
+    const needsMoreItems = width < pieceWidthMin && index < lastIndex
     if (needsMoreItems) continue
     const pieceItems = items.slice(firstIndex, index + 1)
     const main = findMainItem(pieceItems)
@@ -99,9 +103,12 @@ function findDominantTone(items: readonly StripItem[]): string {
   return [...bytesByTone].reduce((largest, next) => (next[1] > largest[1] ? next : largest))[0]
 }
 
+/** Returns the view of all items. It is at least one byte long, even if there are none or all are empty. */
 export const wholeView = (items: readonly StripItem[]): StripView => {
+  const from = items[0]?.start ?? 0
   const last = items.at(-1)
-  return { from: items[0]?.start ?? 0, to: Math.max((last?.start ?? 0) + (last?.size ?? 0), (items[0]?.start ?? 0) + 1) }
+  const end = last === undefined ? from : last.start + last.size
+  return { from, to: Math.max(end, from + 1) }
 }
 
 const toAxisLimits = (wholeStrip: StripView): AxisLimits => ({ ...wholeStrip, shortest: viewBytesMin })
@@ -116,12 +123,17 @@ export const panView = (view: StripView, wholeStrip: StripView, bytes: number): 
 /** Returns the view in which the item fills this fraction of the width. */
 export function fitView({ start, size }: Omit<StripItem, 'tone'>, wholeStrip: StripView, widthFraction: number): StripView {
   const length = Math.max(viewBytesMin, size / widthFraction)
-  return rangeWithin({ from: start + size / 2 - length / 2, to: start + size / 2 + length / 2 }, toAxisLimits(wholeStrip))
+  const middle = start + size / 2
+  return rangeWithin({ from: middle - length / 2, to: middle + length / 2 }, toAxisLimits(wholeStrip))
 }
 
 /** Moves the view just enough to contain the item. */
 export function revealItem(view: StripView, wholeStrip: StripView, { start, size }: StripItem): StripView {
-  if (start >= view.from && start + size <= view.to) return view
-  if (size >= view.to - view.from) return rangeWithin({ from: start, to: start + size }, toAxisLimits(wholeStrip))
-  return panView(view, wholeStrip, start < view.from ? start - view.from : start + size - view.to)
+  const end = start + size
+  const isInView = start >= view.from && end <= view.to
+  if (isInView) return view
+  const needsWholeWidth = size >= view.to - view.from
+  if (needsWholeWidth) return rangeWithin({ from: start, to: end }, toAxisLimits(wholeStrip))
+  const startsLeftOfView = start < view.from
+  return panView(view, wholeStrip, startsLeftOfView ? start - view.from : end - view.to)
 }
