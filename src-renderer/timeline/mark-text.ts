@@ -19,12 +19,14 @@ export function markText({ items, kind, count }: Pick<TrackMark, 'items' | 'kind
 export const mainItem = (items: readonly AxisItem[]): AxisItem =>
   items.reduce((main, item) => (compareImportance(item, main) > 0 ? item : main))
 
-const compareImportance = (one: AxisItem, other: AxisItem): number =>
-  rankBySeverity(one) - rankBySeverity(other) || one.atMs - other.atMs
-
-/** Among problems of the same level, a kind ranks higher the earlier it is in `timelineKinds`, which lists causes before their effects. */
-const rankBySeverity = ({ kind, level }: AxisItem): number =>
-  severity[level] * timelineKinds.length - (level === 'info' ? 0 : timelineKinds.indexOf(kind))
+/** Positive if `one` is more important than `other`. */
+function compareImportance(one: AxisItem, other: AxisItem): number {
+  if (one.level !== other.level) return severity[one.level] - severity[other.level]
+  const areProblemsOfDifferentKinds = one.level !== 'info' && one.kind !== other.kind
+  // `timelineKinds` lists causes before their effects, so the earlier kind is the more important one.
+  if (areProblemsOfDifferentKinds) return timelineKinds.indexOf(other.kind) - timelineKinds.indexOf(one.kind)
+  return one.atMs - other.atMs
+}
 
 /** Summarizes a list of events: the text of a single event, or otherwise a count. */
 export function eventsText(events: readonly TimelineEvent[]): string {
@@ -43,19 +45,29 @@ const brokerEffectsMs = 30_000
 /** The space between a mark and its label. */
 const gapPx = 5
 
+const urgency = { routine: 0, ordinary: 1, recentWarning: 2, recentError: 3, ongoingWarning: 4, ongoingError: 5 } as const
+
+const isCurrentProblem = ({ level, endMs }: AxisItem, nowMs: number): boolean => {
+  const hasEndedLongAgo = nowMs - endMs > problemMattersMs
+  return level !== 'info' && !hasEndedLongAgo
+}
+
+function rateUrgency(item: AxisItem, nowMs: number): number {
+  if (!isCurrentProblem(item, nowMs)) return routineKinds.includes(item.kind) ? urgency.routine : urgency.ordinary
+  const isOngoing = item.endMs === Number.POSITIVE_INFINITY
+  if (isOngoing) return item.level === 'error' ? urgency.ongoingError : urgency.ongoingWarning
+  return item.level === 'error' ? urgency.recentError : urgency.recentWarning
+}
+
 /** Picks the event to label: an ongoing problem, else a recent one (the most severe first), else the newest event. */
 export function pickMainEvent(items: readonly AxisItem[], nowMs: number): TimelineEvent | undefined {
-  const rankByUrgency = ({ kind, level, endMs }: AxisItem): number => {
-    if (level === 'info' || nowMs - endMs > problemMattersMs) return routineKinds.includes(kind) ? -1 : 0
-    // The bonus puts an ongoing warning above an error that has ended.
-    const ongoingBonus = endMs === Number.POSITIVE_INFINITY ? severity.error : 0
-    return severity[level] + ongoingBonus
-  }
   const getSortTimeMs = (item: AxisItem): number => {
-    const isBrokerProblem = rankByUrgency(item) > 0 && item.kind === 'broker'
+    const isBrokerProblem = item.kind === 'broker' && isCurrentProblem(item, nowMs)
     return isBrokerProblem ? item.atMs + brokerEffectsMs : item.atMs
   }
-  const sortedItems = items.toSorted((a, b) => rankByUrgency(a) - rankByUrgency(b) || getSortTimeMs(a) - getSortTimeMs(b))
+  const sortedItems = items.toSorted(
+    (a, b) => rateUrgency(a, nowMs) - rateUrgency(b, nowMs) || getSortTimeMs(a) - getSortTimeMs(b),
+  )
   return sortedItems.findLast(it => it.event !== null)?.event ?? undefined
 }
 

@@ -72,6 +72,8 @@ async function fetchLoop(core: Core, chooseNode: ChooseNode): Promise<void> {
     // The result is the response, or else a string that says why there is none, such as 'timeout' or 'disconnected'.
     const result = await core.options.peers.fetch(nodeId, fetchRequest(core)).catch(failureKind)
     if (hasRoleEnded()) return
+    // A refused or broken connection suggests that the leader's process has ended, and a few in a row make it presumed dead. Any other
+    // result, even a timeout, restarts that count.
     if (result === 'disconnected') retries.recordDisconnect()
     else retries.recordNoDisconnect(nodeId)
 
@@ -183,6 +185,7 @@ function truncate(core: Core, diverging: { readonly epoch: number; readonly endO
  * the change.
  */
 function joinVoters(core: Core, leaderId: number): void {
+  // `following` holds the follower role's timers, such as when the next join request is due. It is undefined in every other role.
   const { following } = core
   // The entry that this node would have in the voter set. Undefined if it has no controller listener, and so cannot be a voter.
   const own = ownVoter(core)

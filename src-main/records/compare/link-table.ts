@@ -17,8 +17,9 @@ export const entryFlags = {
   /** The assigned record of the second topic is certainly the copy of this one. */
   paired: 4,
   /**
-   * If a record is assigned to this entry, the copying has got at least as far as this entry's record. This is weaker than `paired`: the
-   * assigned record may be the copy of a later record in the chain.
+   * The assigned record, if there is one, shows that the copying has reached this entry's record. This is weaker than `paired`.
+   * Example: the first topic has the key A at offsets 10 and 20, and the second has A once. That record is assigned to the entry of offset
+   * 10. It may be the copy of either, so the entry is not `paired`. But in both cases, the copying has reached offset 10.
    */
   provesArrival: 8,
 } as const
@@ -37,13 +38,13 @@ export class LinkTable {
   readonly sourcePositions: Uint32Array
   /** The position in the second topic, or `noPosition`. */
   readonly targetPositions: Uint32Array
+  /** For each head, the last entry of its chain. Only `add` uses it, so `#progress` reuses its memory afterwards. */
+  readonly #tails: Int32Array
   /**
-   * One number for each head. To save memory, it has three meanings, one after the other:
-   * 1. Until a record is assigned to the chain: the chain's last entry, after which `add` appends.
-   * 2. Then: the entry to which the latest record was assigned.
-   * 3. Once the chain has surplus records: their count, as a negative number.
+   * For each head, how far `assign` has got: the entry that it assigned last or, once the chain is used up, the negated surplus count.
+   * For the chain 1 → 3, four assignments store 1, 3, -1 and -2. Before the first one, it still has the tail, which is positive.
    */
-  readonly #cursors: Int32Array
+  readonly #progress: Int32Array
   /** The hash of each head's link: its low half at `2 * head`, and its high half after that. */
   readonly #hashes: Int32Array
   /** The heads, by open addressing with linear probing. */
@@ -62,7 +63,8 @@ export class LinkTable {
     this.next = new Int32Array(size)
     this.sourcePositions = new Uint32Array(size)
     this.targetPositions = new Uint32Array(size)
-    this.#cursors = new Int32Array(size)
+    this.#tails = new Int32Array(size)
+    this.#progress = this.#tails
     this.#hashes = new Int32Array(2 * size)
     // A power of two, so that a mask maps a hash to a slot. At most two thirds of the slots are used.
     this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(1.5 * size)))
@@ -93,7 +95,7 @@ export class LinkTable {
       this.#addSurplus(head)
       return true
     }
-    this.#cursors[head] = entry
+    this.#progress[head] = entry
     this.targetPositions[entry] = position
     this.#delays.noteTargetTime(entry, timestampMs)
     return true
@@ -110,7 +112,9 @@ export class LinkTable {
 
   /** Returns how many more records with this link the second topic has than the first. */
   countSurplus(head: number): number {
-    return Math.max(0, -this.#cursors[head]!)
+    const progress = this.#progress[head]!
+    const hasSurplus = progress < 0
+    return hasSurplus ? -progress : 0
   }
 
   /** Returns the sampled delays of the entries that are selected and paired, in ascending order. Call it once, at the end. */
@@ -122,7 +126,8 @@ export class LinkTable {
   }
 
   #addSurplus(head: number): void {
-    this.#cursors[head] = -(this.countSurplus(head) + 1)
+    const surplus = this.countSurplus(head) + 1
+    this.#progress[head] = -surplus
   }
 
   #startChain(slot: number, head: number, { low, high }: LinkHash): void {
@@ -130,13 +135,13 @@ export class LinkTable {
     this.#slots[slot] = head
     this.#hashes[2 * head] = low
     this.#hashes[2 * head + 1] = high
-    this.#cursors[head] = head
+    this.#tails[head] = head
   }
 
   #appendToChain(head: number, entry: number): void {
-    const lastEntry = this.#cursors[head]!
+    const lastEntry = this.#tails[head]!
     this.next[lastEntry] = entry
-    this.#cursors[head] = entry
+    this.#tails[head] = entry
   }
 
   /** Returns the first entry of a chain that has no record assigned yet, or `noEntry` if all have one. */
@@ -144,7 +149,7 @@ export class LinkTable {
     const isFirstAssignment = this.targetPositions[head] === noPosition
     if (isFirstAssignment) return head
     if (this.countSurplus(head) > 0) return noEntry
-    const lastAssigned = this.#cursors[head]!
+    const lastAssigned = this.#progress[head]!
     return this.next[lastAssigned]!
   }
 

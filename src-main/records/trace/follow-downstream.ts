@@ -91,7 +91,16 @@ async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
 /** Adds the hops through one application. */
 async function addHops(context: DownstreamContext, walk: Walk, consumption: Consumption): Promise<void> {
   const { followed, consumer, outputs } = consumption
-  const unfinishedWork = await searchRepartitionTopics(context, walk, consumption)
+  // The committed offset must be checked first. If the consumer has already committed past the record, it has also produced its output,
+  // so a search that starts afterwards cannot miss it.
+  const missingCommit = checkCommit(context, consumer, toRecordPosition(followed))
+  const repartitionResult = await searchRepartitionTopics(context, walk, consumption)
+  for (const hop of repartitionResult.hops) {
+    walk.hops.push(hop)
+    walk.repartitionHops.add(hop)
+  }
+  // The first reason why the consumer may not have produced its output yet. Undefined if it has finished with the record.
+  const unfinishedWork = missingCommit ?? repartitionResult.unfinishedWork
   const route = { from: followed.topic, consumer }
   if (outputs.length === 0)
     walk.hops.push({ ...route, topic: null, ...toUnknown(`It is not known where ${consumer} produces to.`) })
@@ -113,29 +122,30 @@ function followLater({ followedRecords }: Walk, previous: UpstreamRecord, topic:
 const isBeyondLimit = (walk: Walk, followed: UpstreamRecord): boolean =>
   followed.path.length > depthMax || walk.searches >= searchesMax
 
-/**
- * Adds a hop for each repartition topic that has the record. Returns the first reason why the consumer may not have produced its output
- * yet, such as a missing commit, or undefined if it has finished with the record.
- */
+interface RepartitionResult {
+  /** One for each repartition topic that has the record. */
+  readonly hops: readonly DownstreamHop[]
+  /** The first reason why the record may still be waiting in one of these topics, if there is any. */
+  readonly unfinishedWork: UnfinishedWork | undefined
+}
+
+/** Searches the repartition topics of a Kafka Streams application, as far as the limits allow. */
 async function searchRepartitionTopics(
   context: DownstreamContext,
   walk: Walk,
   { followed, consumer, repartitions }: Consumption,
-): Promise<UnfinishedWork | undefined> {
-  // The committed offset must be checked first. If the consumer has already committed past the record, it has also produced its output,
-  // so a search that starts afterwards cannot miss it.
-  let unfinishedWork = checkCommit(context, consumer, toRecordPosition(followed))
+): Promise<RepartitionResult> {
+  const hops: DownstreamHop[] = []
+  let unfinishedWork: UnfinishedWork | undefined
   for (const topic of repartitions) {
-    if (isBeyondLimit(walk, followed) || walk.searches >= repartitionSearchesMax) return unfinishedWork ?? mayBeWaitingIn(topic)
+    const mustStop = isBeyondLimit(walk, followed) || walk.searches >= repartitionSearchesMax
+    if (mustStop) return { hops, unfinishedWork: unfinishedWork ?? mayBeWaitingIn(topic) }
     walk.searches += 1
-    const repartitionResult = await searchRepartition(context, followed, consumer, topic)
-    unfinishedWork ??= repartitionResult.unfinishedWork
-    if (repartitionResult.match === undefined) continue
-    const hop = { from: followed.topic, consumer, topic, ...repartitionResult.match }
-    walk.hops.push(hop)
-    walk.repartitionHops.add(hop)
+    const result = await searchRepartition(context, followed, consumer, topic)
+    unfinishedWork ??= result.unfinishedWork
+    if (result.match !== undefined) hops.push({ from: followed.topic, consumer, topic, ...result.match })
   }
-  return unfinishedWork
+  return { hops, unfinishedWork }
 }
 
 /** Searches one output topic, and judges whether the record is found, pending, missing or unknown there. */

@@ -15,6 +15,8 @@ const searchedDays = { before: 15, after: 7 } as const
 /** A response has at most `max` events. It also counts all events of its period, in a histogram with `steps` buckets. */
 const windowSizes = { max: 5_000, steps: 1_000 } as const
 const wholePeriodMinMs = 60_000
+const wholePeriodSteps = 1_000
+const wholePeriodStepMinMs = 1_000
 const refreshMs = 2_000
 
 export interface StoredEvents extends TimelineEvents {
@@ -52,13 +54,23 @@ export function useStoredEvents(
   )
   const oldestMs = period?.response.oldestMs ?? events[0]?.atMs ?? null
   const nowMs = useNow(refreshMs)
-  const lastMs = Math.max(isPast ? 0 : nowMs, events.at(-1)?.atMs ?? 0)
-  // Round the end up to a thousandth of the whole period, so that the minimap of that period isn't redrawn every second.
-  const stepMs = Math.max(1_000, (lastMs - (oldestMs ?? lastMs)) / 1_000)
-  const toMs = Math.ceil(lastMs / stepMs) * stepMs
-  const fromMs = Math.min(oldestMs ?? toMs, toMs - wholePeriodMinMs)
+  const newestEventMs = events.at(-1)?.atMs ?? 0
+  const lastMs = Math.max(isPast ? 0 : nowMs, newestEventMs)
+  const { fromMs, toMs } = chooseWholePeriod(oldestMs, lastMs)
   const whole = useMemo(() => ({ fromMs, toMs }), [fromMs, toMs])
   return { ...newest, items, whole, oldestMs }
+}
+
+/**
+ * Returns the period from the oldest event to `lastMs`, but at least a minute. Its end is rounded up to a step, so that the minimap of that
+ * period isn't redrawn every second. For example, a period of 10 hours has steps of 36 s.
+ */
+function chooseWholePeriod(oldestMs: number | null, lastMs: number): TimeRange {
+  const durationMs = oldestMs === null ? 0 : lastMs - oldestMs
+  const stepMs = Math.max(wholePeriodStepMinMs, durationMs / wholePeriodSteps)
+  const toMs = Math.ceil(lastMs / stepMs) * stepMs
+  const latestFromMs = toMs - wholePeriodMinMs
+  return { fromMs: oldestMs === null ? latestFromMs : Math.min(oldestMs, latestFromMs), toMs }
 }
 
 /** Whether the visible range begins before the oldest loaded event, and there are older ones. */

@@ -78,8 +78,7 @@ function lookUpPartition(
   requested: PartitionRequest,
 ): PartitionResponse {
   const { partitionIndex, currentLeaderEpoch, timestamp } = requested
-  const isUnsupportedTimestamp = timestamp < 0 && caller.version < (minVersionByTimestamp.get(timestamp) ?? Infinity)
-  if (isUnsupportedTimestamp) return toErrorResponse(requested, 'UNSUPPORTED_VERSION')
+  if (!isTimestampSupported(timestamp, caller.version)) return toErrorResponse(requested, 'UNSUPPORTED_VERSION')
   const replica = findReplica(deps, { topic, topicId: '', partition: partitionIndex, byId: false })
   // A string is the name of an error.
   if (typeof replica === 'string') return toErrorResponse(requested, replica)
@@ -105,6 +104,13 @@ function lookUpPartition(
     if (isBusy(error)) return toErrorResponse(requested, 'KAFKA_STORAGE_ERROR')
     throw error
   }
+}
+
+/** Every version supports real times. A negative timestamp must be a special one that this version already has. */
+function isTimestampSupported(timestamp: number, version: number): boolean {
+  if (timestamp >= 0) return true
+  const minVersion = minVersionByTimestamp.get(timestamp)
+  return minVersion !== undefined && version >= minVersion
 }
 
 function findOffset(replica: Partition, caller: Caller, timestamp: number): FoundOffset {

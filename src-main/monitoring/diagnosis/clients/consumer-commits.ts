@@ -4,6 +4,7 @@
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/groups/offsets.ts'
+import type { Count } from '../../../../broker-core/traffic/tally.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import { clientName, isStreamsMember, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
@@ -20,6 +21,8 @@ import {
 
 /** This many commits that are off by one are no coincidence. */
 const offByOneCommitsMin = 5
+/** A commit is counted both as advancing and as off by one. If the latest of each are this close, they are taken for the same commit. */
+const sameCommitWithinMs = 1_000
 /** An offset that has not changed for this long is the consumer's final commit. It is longer than the usual commit interval of 5 s. */
 const settledMs = 8_000
 /** A consumer that still fetches this long after a commit has not crashed while it was committing. */
@@ -33,17 +36,16 @@ const frameworkNeverCommitsMs = 150_000
 /** A consumer that has received the same records again this often is rewinding, rather than making progress. */
 const rewindingRepeatsMin = 3
 
+const hasEverOccurred = ({ lastMs }: Count): boolean => lastMs > 0
+
 /** Reports consumers that commit the offset of the last record, such as 41, instead of the offset after it, 42. */
 export const commitOffByOne: Check = context =>
   context.activity.offsets.flatMap(row => {
     const consumed = findConsumedTopic(context, row)
-    const { atLastRecord: offByOneCommits, afterLastRecord: correctCommits, steps: advancingCommits } = row.counts
-    const hasCommittedCorrectly = correctCommits.lastMs > 0
-    if (consumed === undefined || hasCommittedCorrectly) return []
-    const isLatestCommitOffByOne = advancingCommits.lastMs - offByOneCommits.lastMs < 1_000
-    const isHabit = offByOneCommits.total >= offByOneCommitsMin && isLatestCommitOffByOne
+    const { atLastRecord: offByOneCommits, afterLastRecord: correctCommits } = row.counts
+    if (consumed === undefined || hasEverOccurred(correctCommits)) return []
     const shortCommits = findShortCommits(context, row, consumed)
-    if (!isHabit && shortCommits.length === 0) return []
+    if (!keepsCommittingOffByOne(row) && shortCommits.length === 0) return []
     const [firstShort] = shortCommits
     const example =
       firstShort &&
@@ -63,29 +65,52 @@ export const commitOffByOne: Check = context =>
     })
   })
 
+/** Whether many commits were off by one, including the latest one that advanced the offsets. */
+function keepsCommittingOffByOne({ counts }: OffsetActivity): boolean {
+  const { atLastRecord: offByOneCommits, steps: advancingCommits } = counts
+  const isLatestCommitOffByOne = advancingCommits.lastMs - offByOneCommits.lastMs < sameCommitWithinMs
+  return offByOneCommits.total >= offByOneCommitsMin && isLatestCommitOffByOne
+}
+
 /** A partition's committed offset, together with the consumer's fetch position in it. */
 type CommitAndPosition = OffsetActivity['partitions'][number] & { readonly position: ConsumedTopic['positions'][number] }
 
 /** `deliveredEnd` is the offset after the last delivered record, which is what a correct consumer commits in the end. */
 const isOneShort = ({ offset, position }: CommitAndPosition): boolean => offset === position.deliveredEnd - 1
 
-/** Finds the partitions whose final commit is one too low. Returns none if the commit of any partition is correct. */
+const isCorrect = ({ offset, position }: CommitAndPosition): boolean => offset >= position.deliveredEnd
+
+/** True too if nothing has been delivered. */
+const isAfterLastDelivery = (atMs: number, { deliveredMs }: CommitAndPosition['position']): boolean =>
+  deliveredMs === null || atMs >= deliveredMs
+
+/**
+ * Finds the partitions whose commit is proven to be one too low. Returns none if the commit of any partition is correct.
+ * A commit of 41 after the delivery of record 41 is no proof yet, because the consumer may still be processing that record.
+ */
 function findShortCommits({ activity }: ClientContext, row: OffsetActivity, consumed: ConsumedTopic): CommitAndPosition[] {
-  const positions = new Map(consumed.positions.map(it => [it.partition, it]))
-  const partitions = row.partitions.flatMap(committed => {
-    const position = positions.get(committed.partition)
-    // `deliveredEnd` is -1 if it is unknown.
-    return position === undefined || position.deliveredEnd <= 0 ? [] : [{ ...committed, position }]
-  })
-  if (partitions.some(it => it.offset >= it.position.deliveredEnd)) return []
+  const partitions = pairCommitsWithPositions(row, consumed)
+  if (partitions.some(isCorrect)) return []
+  const shortPartitions = partitions.filter(isOneShort)
   // A consumer that closes may leave one prefetched record behind by chance, but hardly in every partition.
-  const isShortEverywhere = partitions.length > 1 && partitions.every(isOneShort)
-  const commits = rowsOfGroup(activity.commits, row.groupId).filter(it => it.client === row.client)
-  return partitions.filter(isOneShort).filter(partition => {
-    if (!isRedeliveredOnlyAfterRestarts(partition)) return isFinalCommit(partition, activity.asOfMs, isShortEverywhere)
-    // The bug is proven if the consumer commits after receiving that record again, and then keeps fetching instead of crashing.
-    const { deliveredMs, requestedMs: lastFetchMs } = partition.position
-    return commits.some(it => it.lastMs >= (deliveredMs ?? 0) && lastFetchMs - it.lastMs >= survivedMs)
+  const isShortEverywhere = partitions.length > 1 && shortPartitions.length === partitions.length
+  const clientCommits = rowsOfGroup(activity.commits, row.groupId).filter(it => it.client === row.client)
+  const lastCommitTimesMs = clientCommits.map(it => it.lastMs)
+  return shortPartitions.filter(partition =>
+    isRedeliveredOnlyAfterRestarts(partition)
+      ? hasSurvivedRedelivery(partition, lastCommitTimesMs)
+      : isFinalCommit(partition, activity.asOfMs, isShortEverywhere),
+  )
+}
+
+/** Leaves out the partitions whose last delivered record is unknown. */
+function pairCommitsWithPositions(row: OffsetActivity, consumed: ConsumedTopic): CommitAndPosition[] {
+  const positions = new Map(consumed.positions.map(it => [it.partition, it]))
+  return row.partitions.flatMap(committed => {
+    const position = positions.get(committed.partition)
+    // The offset after a record is at least 1, whereas an unknown `deliveredEnd` is -1.
+    const isLastRecordKnown = position !== undefined && position.deliveredEnd >= 1
+    return isLastRecordKnown ? [{ ...committed, position }] : []
   })
 }
 
@@ -95,11 +120,17 @@ function isRedeliveredOnlyAfterRestarts({ offset, position }: CommitAndPosition)
   return redelivery?.offset === offset && redelivery.reconnects === redelivery.times && position.offset > offset
 }
 
-/** Whether the consumer has committed after its last delivery, and no further commit is to be expected. */
+/** The proof for a consumer that has restarted: it received the record again, committed, and then kept fetching instead of crashing. */
+function hasSurvivedRedelivery({ position }: CommitAndPosition, commitTimesMs: readonly number[]): boolean {
+  const { requestedMs: lastFetchMs } = position
+  return commitTimesMs.some(commitMs => isAfterLastDelivery(commitMs, position) && lastFetchMs - commitMs >= survivedMs)
+}
+
+/** The proof for any other consumer: it has committed after its last delivery, and no further commit is to be expected. */
 function isFinalCommit(partition: CommitAndPosition, nowMs: number, isShortEverywhere: boolean): boolean {
   // `resumedAt` are the offsets that OffsetFetch has returned to the client. It has not committed those since its start.
   const { offset, sinceMs: committedMs, resumedAt, position } = partition
-  const followsDelivery = committedMs >= (position.deliveredMs ?? 0) && !resumedAt.includes(offset)
+  const followsDelivery = isAfterLastDelivery(committedMs, position) && !resumedAt.includes(offset)
   // If the last record is fetched again, the consumer is failing on it, and is right not to commit past it.
   const wasRedelivered = position.repeat !== null
   if (!followsDelivery || wasRedelivered) return false
@@ -136,12 +167,13 @@ export const neverCommits: Check = context =>
     const { activity, clientOf, seesAllClients } = context
     const client = clientOf(member)
     const consumed = findUncommittedTopics(context, member)
-    const receivedMs = Math.min(...consumed.map(it => Math.max(it.counts.deliveries.firstMs, findFirstDeliveryMs(it, member))))
-    // The time without a commit counts from when the member joined, first received records, or the brokers resumed after a sleep.
-    const sinceMs = Math.max(member.firstMs, activity.resumedMs, receivedMs)
+    const firstDeliveryMs = findEarliest(consumed.flatMap(topic => findFirstDeliveryMs(topic, member) ?? []))
+    if (firstDeliveryMs === undefined) return []
+    // The time without a commit counts from the latest of: the member's join, the brokers' resuming after a sleep, and the first delivery.
+    const sinceMs = Math.max(member.firstMs, activity.resumedMs, firstDeliveryMs)
     const isFramework = isStreamsMember(member) || client.clientId.startsWith('connector-consumer-')
     const thresholdMs = isFramework ? frameworkNeverCommitsMs : neverCommitsMs
-    if (consumed.length === 0 || member.lastMs - sinceMs < thresholdMs) return []
+    if (member.lastMs - sinceMs < thresholdMs) return []
     // A transactional producer may commit on behalf of the member.
     const commits = rowsOfGroup(activity.commits, member.groupId).filter(it => it.client === member.client || it.isTransactional)
     const hasCommitted = commits.some(it => it.lastMs >= member.firstMs)
@@ -165,20 +197,26 @@ export const neverCommits: Check = context =>
     })
   })
 
-/** Returns when this member first received records, or Infinity if never. Deliveries to earlier members with its client id don't count. */
-const findFirstDeliveryMs = ({ positions }: ConsumedTopic, member: ObservedMember): number =>
-  positions.reduce(
-    (first, it) => ((it.deliveredMs ?? -1) >= member.firstMs ? Math.min(first, it.receivingSinceMs) : first),
-    Infinity,
-  )
+/** Returns when this member first received records of the topic, or undefined if it never has. */
+function findFirstDeliveryMs({ positions, counts }: ConsumedTopic, member: ObservedMember): number | undefined {
+  // Deliveries from before the member joined went to an earlier member with the same client id.
+  const ownPositions = positions.filter(it => it.deliveredMs !== null && it.deliveredMs >= member.firstMs)
+  const receivingSinceMs = findEarliest(ownPositions.map(it => it.receivingSinceMs))
+  if (receivingSinceMs === undefined) return undefined
+  // The result is never before the first delivery that was counted for the topic.
+  return Math.max(receivingSinceMs, counts.deliveries.firstMs)
+}
+
+const findEarliest = (timesMs: readonly number[]): number | undefined =>
+  timesMs.length === 0 ? undefined : timesMs.reduce((earliest, atMs) => Math.min(earliest, atMs))
 
 /** The assigned topics in which the member keeps fetching new records. A member that has stopped or keeps rewinding has other findings. */
 function findUncommittedTopics({ activity }: ClientContext, member: ObservedMember): ConsumedTopic[] {
   return rowsOfClient(activity.consumed, member.client).filter(({ topic, counts, positions }) => {
-    const hasAdvanced = counts.offsets.lastMs > 0
+    const hasAdvanced = hasEverOccurred(counts.offsets)
     const isAssigned = member.assigned?.some(it => it.topic === topic)
     const isFetching = positions.some(it => member.lastMs - it.requestedMs < fetchingWithinMs)
-    const isRewinding = positions.some(it => (it.repeat?.times ?? 0) >= rewindingRepeatsMin)
+    const isRewinding = positions.some(it => it.repeat !== null && it.repeat.times >= rewindingRepeatsMin)
     return hasAdvanced && isAssigned && isFetching && !isRewinding
   })
 }

@@ -71,7 +71,8 @@ const sameFormatFix = 'Find the producer of this record, and give it the same se
 
 /** Finds the first record from the stop on that differs from what the consumer has already got past. `records` surround the stop. */
 export function findOddRecord(stop: Stop, records: readonly RecordFormats[], registry: KnownSchemas): OddRecord | undefined {
-  const { topic, partition, offset, exit } = stop
+  const { topic, offset, exit } = stop
+  // An automatic commit may already include the failing record.
   const firstSuspectOffset = exit?.commit === 'automatic' ? offset - 1 : offset
   const processed = records.filter(it => it.offset < firstSuspectOffset)
   const usual = findUsualKind(processed.length > 0 ? processed : records)
@@ -81,21 +82,30 @@ export function findOddRecord(stop: Stop, records: readonly RecordFormats[], reg
     checkFormat(record.value, usual)
   // An oddity that the consumer has already got past cannot be the cause.
   const tolerated = new Set(processed.map(it => findOddity(it)?.what))
-  const suspects = records.filter(it => it.offset >= firstSuspectOffset && it.offset < (exit?.end ?? Number.POSITIVE_INFINITY))
+  const mayHaveReceived = (record: RecordFormats) => exit === undefined || record.offset < exit.end
+  const suspects = records.filter(it => it.offset >= firstSuspectOffset && mayHaveReceived(it))
   const checked = suspects.map(record => ({ at: record.offset, oddity: findOddity(record) }))
   // If the consumer has processed nothing, even an ordinary first record may be the cause: it may be using the wrong deserializer.
   const [firstSuspect] = suspects
   if (processed.length === 0 && firstSuspect !== undefined)
     checked.push({ at: firstSuspect.offset, oddity: checkSchemaNeverFetched(firstSuspect.value, registry) })
   const culprit = checked.find(it => it.oddity && !tolerated.has(it.oddity.what) && explainsStop(it.oddity, it.at, stop))
-  if (culprit?.oddity === undefined) return undefined
+  return culprit?.oddity === undefined ? undefined : describeOddRecord(culprit.oddity, culprit.at, stop, registry)
+}
 
-  const { at, oddity } = culprit
-  const { what, detail, unknownSchema } = oddity
-  // Normally the record is certain only if it is not past the stop. After an exit without any commit, the stop does not show how far
-  // the consumer got, so the record is certain only if an application has requested its unknown schema.
+/** Whether anything shows that the consumer fails on exactly the odd record at offset `at`. */
+function isProvenCause({ unknownSchema }: Oddity, at: number, { offset, exit }: Stop, registry: KnownSchemas): boolean {
   const exitedWithoutCommit = exit?.commit === 'none' || exit?.commit === 'no-group'
-  const isCandidate = exitedWithoutCommit ? !registry.missedSchemas.has(unknownSchema ?? '') : at > offset
+  // Without a commit, the stop does not show how far the consumer got. The only proof is a request for the record's unknown schema.
+  if (exitedWithoutCommit) return unknownSchema !== undefined && registry.missedSchemas.has(unknownSchema)
+  // The consumer may never have reached a record that is past the stop.
+  return at <= offset
+}
+
+function describeOddRecord(oddity: Oddity, at: number, stop: Stop, registry: KnownSchemas): OddRecord {
+  const { topic, partition } = stop
+  const { what, detail, unknownSchema } = oddity
+  const isCandidate = !isProvenCause(oddity, at, stop, registry)
   const doubt = isCandidate ? ' Nothing shows that the consumer fails on this record.' : ''
   const sentence = `The record at offset ${formatCount(at)} of ${topic}-${partition} ${what}${detail}.${doubt}`
   const fix = isCandidate ? `Check the application's log. If it fails on that record: ${oddity.fix}` : oddity.fix

@@ -6,6 +6,9 @@ export const rowPx = 18
 /** Browsers limit an element's height to about 30 million pixels. This limit stays well below that. */
 const contentPxMax = 12_000_000
 
+/** Limits a value to the range from 0 to `max`. Returns 0 if `max` is negative. */
+const clampUpTo = (value: number, max: number): number => Math.max(0, Math.min(max, value))
+
 export interface HexWindow {
   /** The height of the scrollable content. */
   readonly contentPx: number
@@ -21,16 +24,21 @@ export interface HexWindow {
  */
 export function hexWindow(totalBytes: number, scrollTop: number, viewportPx: number, bytesPerRow = 16): HexWindow {
   const totalRows = Math.ceil(totalBytes / bytesPerRow)
-  const contentPx = Math.min(totalRows * rowPx, contentPxMax)
+  const allRowsPx = totalRows * rowPx
+  // One more row covers the bottom of the viewport while the first one is partly scrolled out.
   const rowsOnScreen = Math.ceil(viewportPx / rowPx) + 1
-  if (totalRows * rowPx <= contentPxMax) {
-    const firstRow = Math.max(0, Math.min(totalRows - 1, Math.floor(scrollTop / rowPx)))
-    return { contentPx, firstRow, rowCount: Math.max(0, Math.min(rowsOnScreen, totalRows - firstRow)), topPx: firstRow * rowPx }
+  const countRowsFrom = (row: number) => Math.min(rowsOnScreen, totalRows - row)
+  const hasFixedPositions = allRowsPx <= contentPxMax
+  if (hasFixedPositions) {
+    const firstRow = clampUpTo(Math.floor(scrollTop / rowPx), totalRows - 1)
+    return { contentPx: allRowsPx, firstRow, rowCount: Math.max(0, countRowsFrom(firstRow)), topPx: firstRow * rowPx }
   }
-  const scrolledFraction = Math.max(0, Math.min(1, scrollTop / Math.max(1, contentPx - viewportPx)))
+  // For example, with the scrollbar halfway down 2,000,030 rows, of which 30 fit into the viewport, the first row is 1,000,000.
+  const scrollTopMax = Math.max(1, contentPxMax - viewportPx)
+  const scrolledFraction = clampUpTo(scrollTop / scrollTopMax, 1)
   const firstRowMax = totalRows - Math.floor(viewportPx / rowPx)
   const firstRow = Math.round(scrolledFraction * firstRowMax)
-  return { contentPx, firstRow, rowCount: Math.min(rowsOnScreen, totalRows - firstRow), topPx: scrollTop }
+  return { contentPx: contentPxMax, firstRow, rowCount: countRowsFrom(firstRow), topPx: scrollTop }
 }
 
 /** The scroll position that shows a byte, or undefined if it is already visible. */
@@ -46,10 +54,14 @@ export function scrollTopFor(
   const fullyVisibleRows = Math.max(1, Math.floor(viewportPx / rowPx))
   const { contentPx, firstRow } = hexWindow(totalBytes, scrollTop, viewportPx, bytesPerRow)
   if (row >= firstRow && row < firstRow + fullyVisibleRows) return undefined
+  // Scroll as little as possible: a row above the viewport becomes its first row, and a row below it becomes its last.
   const newFirstRow = row < firstRow ? row : row - fullyVisibleRows + 1
   const hasFixedPositions = contentPx === totalRows * rowPx
   if (hasFixedPositions) return newFirstRow * rowPx
-  return (newFirstRow / Math.max(1, totalRows - fullyVisibleRows)) * (contentPx - viewportPx)
+  // This reverses the proportional mapping of `hexWindow`.
+  const firstRowMax = Math.max(1, totalRows - fullyVisibleRows)
+  const scrollTopMax = contentPx - viewportPx
+  return (newFirstRow / firstRowMax) * scrollTopMax
 }
 
 const hexByByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
@@ -68,7 +80,7 @@ export function byteTarget(
   bytesPerRow = 16,
 ): number | undefined {
   const lastPosition = totalBytes - 1
-  const clamp = (target: number) => Math.max(0, Math.min(lastPosition, target))
+  const clamp = (target: number) => clampUpTo(target, lastPosition)
   const rowStart = position - (position % bytesPerRow)
   switch (key) {
     case 'ArrowRight':

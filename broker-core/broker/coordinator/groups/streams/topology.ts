@@ -108,20 +108,36 @@ function deriveRepartitionCounts(
 ): Map<string, number> {
   const fixed = subtopologies.flatMap(it => it.repartitionSourceTopics).filter(it => it.partitions > 0)
   const repartitionCounts = new Map(fixed.map(it => [it.name, it.partitions]))
+  // Each pass resolves the subtopologies that have an input with a known count. That can make the inputs of others known.
   let waiting = subtopologies
   for (;;) {
     const stillWaiting: Subtopology[] = []
     for (const subtopology of waiting) {
-      const count = Math.max(
-        findMax(subtopology.sourceTopics.map(name => findExistingCount(name) ?? 0)),
-        findMax(subtopology.repartitionSourceTopics.map(({ name }) => repartitionCounts.get(name) ?? 0)),
-      )
-      if (count === 0) stillWaiting.push(subtopology)
-      else for (const name of subtopology.repartitionSinkTopics) repartitionCounts.set(name, repartitionCounts.get(name) ?? count)
+      const count = findLargestKnownInput(subtopology, repartitionCounts, findExistingCount)
+      if (count === undefined) {
+        stillWaiting.push(subtopology)
+        continue
+      }
+      for (const name of subtopology.repartitionSinkTopics) if (!repartitionCounts.has(name)) repartitionCounts.set(name, count)
     }
-    if (stillWaiting.length === waiting.length) return repartitionCounts
+    const hasResolvedAny = stillWaiting.length < waiting.length
+    if (!hasResolvedAny) return repartitionCounts
     waiting = stillWaiting
   }
+}
+
+/** Returns the largest partition count among the subtopology's input topics, or undefined if none of their counts is known yet. */
+function findLargestKnownInput(
+  { sourceTopics, repartitionSourceTopics }: Subtopology,
+  repartitionCounts: ReadonlyMap<string, number>,
+  findExistingCount: PartitionCountLookup,
+): number | undefined {
+  const counts = [
+    ...sourceTopics.map(name => findExistingCount(name)),
+    ...repartitionSourceTopics.map(({ name }) => repartitionCounts.get(name)),
+  ]
+  const largest = findMax(counts.filter(count => count !== undefined))
+  return largest > 0 ? largest : undefined
 }
 
 /**
@@ -142,8 +158,11 @@ function enforceCopartitioning(
       const shown = fixed.sort().map(name => `${name} has ${countOf(name)}`)
       return `Joined topics need the same number of partitions, but ${summarize(shown)}.`
     }
-    const count = findMax((fixed.length > 0 ? fixed : repartitioned.map(nameOf)).map(countOf))
-    for (const { name, partitions } of repartitioned) repartitionCounts.set(name, partitions || count)
+    // The fixed inputs agree, and set the join's count. If there are none, the largest repartition topic sets it.
+    const decidingTopics = fixed.length > 0 ? fixed : repartitioned.map(nameOf)
+    const joinCount = findMax(decidingTopics.map(countOf))
+    for (const { name, partitions: declaredCount } of repartitioned)
+      repartitionCounts.set(name, declaredCount === 0 ? joinCount : declaredCount)
   }
   return undefined
 }
