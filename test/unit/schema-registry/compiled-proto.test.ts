@@ -137,3 +137,8 @@ it.each(['', '?normalize=true'])('keeps the keywords of edition 2024 %s', async 
   for (const text of [stored, decompileProto(compileProto(stored, []))])
     expect(text).toMatch(/local message M {\s+export message N {\s*}\s+export enum E {/)
 })
+
+it.each(['export', 'local'])('reads a field whose type is in the package %s', name => {
+  const text = `edition = "2023"; package ${name}; message Job {} message Batch { ${name}.Job job = 1; }`
+  expect(decompileProto(compileProto(text, []))).toContain(`.${name}.Job job = 1;`)
+})

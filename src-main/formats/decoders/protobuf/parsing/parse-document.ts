@@ -108,8 +108,10 @@ class DocumentParser {
   /** Consumes the first word of `export message …` or `local enum …`, if it comes next. Only files that declare an edition have these. */
   #parseVisibility(): Visibility | undefined {
     const [syntaxKeyword] = this.#syntax ?? []
-    const isVisibilityNext = syntaxKeyword === 'edition' && /^(?:export|local)$/.test(this.#tokens.peek())
-    return isVisibilityNext ? (this.#tokens.take() as Visibility) : undefined
+    if (syntaxKeyword !== 'edition' || !/^(?:export|local)$/.test(this.#tokens.peek())) return undefined
+    // The word can also begin a field's type, as in `export.v1.Job job = 1;`.
+    const isBeforeDefinition = /^(?:message|enum)$/.test(this.#tokens.peekSecond())
+    return isBeforeDefinition ? (this.#tokens.take() as Visibility) : undefined
   }
 
   /** The range of a message, enum or oneof includes its keyword, so the keyword is consumed only inside of `withRange`. */

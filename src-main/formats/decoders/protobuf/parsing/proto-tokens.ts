@@ -26,6 +26,17 @@ export class ProtoTokens {
     return (this.#peekedToken ??= this.#readToken())
   }
 
+  /** Returns the token after the next one, without consuming either. */
+  peekSecond(): string {
+    this.peek()
+    const at = this.#at
+    const tokenStart = this.#tokenStart
+    const token = this.#readToken()
+    this.#at = at
+    this.#tokenStart = tokenStart
+    return token
+  }
+
   take(): string {
     const token = this.peek()
     this.#peekedToken = undefined
