@@ -36,7 +36,7 @@ export function applyJaas(value: string, draft: ConnectionDraft): string | undef
   const jaas = parseJaas(value)
   if (jaas === undefined) return 'sasl.jaas.config must be a single login module with its options.'
   const className = jaas.module.split('.').at(-1) ?? ''
-  const applyModule = loginModuleHandlers[className]
+  const applyModule = Object.hasOwn(loginModuleHandlers, className) ? loginModuleHandlers[className] : undefined
   if (applyModule === undefined) return `sasl.jaas.config uses ${jaas.module}, which is not supported.`
   for (const name of Object.keys(jaas.options).filter(option => !isKnownJaasOption(option)))
     draft.warnings.push(describeIgnored(`The option ${name} of ${className}`))

@@ -40,6 +40,7 @@ describe('a setting that changes a login', () => {
     ['client.dns.lookup=resolve_canonical_bootstrap_servers_only', /certificates must also name the bootstrap address/],
     ['sasl.jaas.config=a.OAuthBearerLoginModule required ssl.keystore.password="x";', /^The option ssl\.keystore\.password of/],
     ['sasl.jaas.config=a.OAuthBearerLoginModule required awsRoleArn="arn:r";', /assumes the role arn:r/],
+    ['sasl.jaas.config=a.toString required;', /uses a\.toString, which is not supported/],
     ['bearer.auth.credentials.source=CUSTOM', /source=CUSTOM is not supported/],
     ['bearer.auth.client.id=shop\nbearer.auth.issuer.endpoint.url=file:///token', /needs an HTTP token endpoint/],
     ['bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT\nsasl.username=u\nsasl.password=p', /needs OAUTHBEARER/],
