@@ -4,6 +4,9 @@ import { formatCount, formatCountShort } from '../../src-main/shared/text/number
 import { formatTime, timeFields, zoneOffsetMs } from '../widgets/display/time.ts'
 import type { TimeRange } from './series.ts'
 
+/** Rounds up to a multiple of `step`. */
+const roundUp = (value: number, step: number): number => Math.ceil(value / step) * step
+
 const secondMs = 1_000
 const timeSteps = [
   ...[1, 2, 5, 10, 15, 30].map(count => count * secondMs),
@@ -29,11 +32,12 @@ export function ticksThatFit(
 export function timeTicks({ fromMs, toMs }: TimeRange, timeZone: string, countMax: number): readonly number[] {
   const spanMs = toMs - fromMs
   if (spanMs <= 0) return []
-  const step = timeSteps.find(candidate => spanMs / candidate <= countMax) ?? Math.ceil(spanMs / countMax / dayMs) * dayMs
+  // If even the longest listed step gives too many ticks, the step is a whole number of days.
+  const step = timeSteps.find(candidate => spanMs / candidate <= countMax) ?? roundUp(spanMs / countMax, dayMs)
   const offsetMs = zoneOffsetMs(fromMs, timeZone)
   const ticks: number[] = []
   // The loop counts in local time, so that multiples of the step are round times in that zone.
-  for (let localMs = Math.ceil((fromMs + offsetMs) / step) * step; localMs - offsetMs <= toMs; localMs += step)
+  for (let localMs = roundUp(fromMs + offsetMs, step); localMs - offsetMs <= toMs; localMs += step)
     ticks.push(adjustForClockChange(localMs - offsetMs, offsetMs, timeZone))
   return ticks.filter(atMs => atMs >= fromMs && atMs <= toMs)
 }
@@ -64,8 +68,7 @@ export function axisTicks(range: TimeRange, timeZone: string, countMax: number):
   if (stepMs === undefined)
     return new Map(timeTicks(range, timeZone, countMax).map(atMs => [atMs, tickText(atMs, range, timeZone)]))
   const ticks = new Map<number, string>()
-  for (let atMs = Math.ceil(fromMs / stepMs) * stepMs; atMs <= toMs; atMs += stepMs)
-    ticks.set(atMs, formatTime(atMs, timeZone, 'time'))
+  for (let atMs = roundUp(fromMs, stepMs); atMs <= toMs; atMs += stepMs) ticks.set(atMs, formatTime(atMs, timeZone, 'time'))
   return ticks
 }
 
@@ -86,6 +89,8 @@ export type ValueUnit = 'number' | 'milliseconds'
 const defaultTops = { number: 4, milliseconds: secondMs }
 /** Keeps a rounding error in a division from adding a tick. */
 const roundingTolerance = 1e-9
+/** The most steps from 0 to the top of an axis. */
+const stepCountMax = 5
 
 /** Returns evenly spaced ticks, from 0 to the first round value at or above `greatest`. */
 export function valueTicks(greatest: number, unit: ValueUnit = 'number'): readonly number[] {
@@ -95,14 +100,17 @@ export function valueTicks(greatest: number, unit: ValueUnit = 'number'): readon
   return Array.from({ length: count + 1 }, (_, index) => Number((index * step).toPrecision(12)))
 }
 
-/** Returns the smallest round step that reaches `top` in at most five steps. */
+/** Returns the smallest round step that reaches `top` in at most `stepCountMax` steps. For 1,100, that is 250. */
 function chooseDecimalStep(top: number): number {
   // Counts are whole numbers, so steps such as 0.5 or 2.5 would get rounded labels.
-  if (top <= 5) return 1
-  const power = 10 ** Math.floor(Math.log10(top / 4))
-  return decimalSteps.map(step => step * power).find(step => Number.isInteger(step) && top / step <= 5) ?? 10 * power
+  if (top <= stepCountMax) return 1
+  // The candidates are multiples of the power of ten at or below a typical step. For 1,100, they are 100, 200, 250, 500 and 1,000.
+  const typicalStep = top / 4
+  const power = 10 ** Math.floor(Math.log10(typicalStep))
+  const wholeSteps = decimalSteps.map(step => step * power).filter(step => Number.isInteger(step))
+  return wholeSteps.find(step => top / step <= stepCountMax) ?? 10 * power
 }
 
 /** Like `chooseDecimalStep`, for durations. Beyond the listed steps, it uses multiples of 28 days. */
 const chooseDurationStep = (top: number): number =>
-  durationSteps.find(step => top / step <= 5) ?? Math.ceil(top / 5 / (28 * dayMs)) * 28 * dayMs
+  durationSteps.find(step => top / step <= stepCountMax) ?? roundUp(top / stepCountMax, 28 * dayMs)

@@ -20,19 +20,19 @@ export interface AxisClock extends Frames {
 }
 
 /** The range that shows all events is at least this long. */
-const shortestStoredMs = 60_000
-/** The margin before the first event, so that its mark is not clipped. */
-const marginShare = 0.01
-/** A range that ends this close to now, as a fraction of its length, becomes live. */
-const presentShare = 0.005
+const fullRangeMinMs = 60_000
+/** The margin before the first event, as a fraction of the period with events. It keeps the event's mark from being clipped. */
+const marginFraction = 0.01
+/** A range that ends this close to now, as a fraction of its length, becomes live. For a range of one hour, that is 18 s. */
+const liveToleranceFraction = 0.005
 
 /** The visible range of a time axis. Updating it on every frame is cheap, because only the axis's drawing code subscribes to `store`. */
 export class AxisView {
   readonly store: StoreApi<AxisState>
   readonly #clock: AxisClock
   /** The period from the first stored event to the last. */
-  #stored: TimeRange
-  /** True if no new events can arrive, so that the end of `#stored` takes the place of the current time. */
+  #eventPeriod: TimeRange
+  /** True if no new events can arrive, so that the end of `#eventPeriod` takes the place of the current time. */
   #isPast = false
   /** Animates changes of the range. */
   readonly #animation: AxisGlide
@@ -40,13 +40,13 @@ export class AxisView {
   constructor(spanMs: number, clock: AxisClock) {
     this.#clock = clock
     this.#animation = new AxisGlide(clock, range => this.store.setState({ range: toTimeRange(range) }))
-    this.#stored = { fromMs: clock.nowMs() - shortestStoredMs, toMs: clock.nowMs() }
+    this.#eventPeriod = { fromMs: clock.nowMs() - fullRangeMinMs, toMs: clock.nowMs() }
     this.store = createStore<AxisState>(() => ({ range: this.#recentRange(spanMs), isLive: true, isAll: false, marked: null }))
   }
 
   /** Sets the period that has events. If `isPast`, as for an opened log directory, its end is treated as the current time. */
   setStored(stored: TimeRange, isPast = false): void {
-    this.#stored = stored
+    this.#eventPeriod = stored
     this.#isPast = isPast
   }
 
@@ -81,7 +81,7 @@ export class AxisView {
     this.store.setState({ isAll: true })
   }
 
-  /** Stops the animation and jumps to its target. */
+  /** Skips the rest of the running animation, and shows its target range at once. */
   arrive(): void {
     this.#animation.arrive()
   }
@@ -112,8 +112,9 @@ export class AxisView {
     this.#animation.start(toAxisRange(this.store.getState().range), toAxisRange(range))
   }
 
+  /** The time at which a live range ends. */
   #presentMs(): number {
-    return this.#isPast ? this.#stored.toMs : this.#clock.nowMs()
+    return this.#isPast ? this.#eventPeriod.toMs : this.#clock.nowMs()
   }
 
   /** Returns the range at which the running animation will end, or else the visible one. */
@@ -129,16 +130,19 @@ export class AxisView {
 
   #fullRange(): TimeRange {
     const toMs = this.#presentMs()
-    return { fromMs: Math.min(this.#stored.fromMs - durationMsOf(this.#stored) * marginShare, toMs - shortestStoredMs), toMs }
+    const marginMs = durationMsOf(this.#eventPeriod) * marginFraction
+    const beforeFirstEventMs = this.#eventPeriod.fromMs - marginMs
+    return { fromMs: Math.min(beforeFirstEventMs, toMs - fullRangeMinMs), toMs }
   }
 
-  /** The range that the axis can reach. It includes future events, which exist after the clock was set back. */
+  /** The range that the axis can reach: the last day, and all events. Events can be in the future after the clock was set back. */
   #limits(): TimeRange {
     const nowMs = this.#presentMs()
-    return { fromMs: Math.min(this.#stored.fromMs, nowMs - dayMs), toMs: Math.max(this.#stored.toMs, nowMs) }
+    return { fromMs: Math.min(this.#eventPeriod.fromMs, nowMs - dayMs), toMs: Math.max(this.#eventPeriod.toMs, nowMs) }
   }
 
   #endsNow(range: TimeRange): boolean {
-    return Math.abs(range.toMs - this.#presentMs()) <= durationMsOf(range) * presentShare
+    const toleranceMs = durationMsOf(range) * liveToleranceFraction
+    return Math.abs(range.toMs - this.#presentMs()) <= toleranceMs
   }
 }

@@ -3,6 +3,8 @@
 // - The response has batches up to offset 199: the range moves to 200.
 // - The log now starts at 300: the offsets 100 to 299 are reported as deleted, and the range moves to 300.
 // - The response starts with damaged bytes: the partition is fetched *alone*, with `readPartition`, which finds the end of the damage.
+// The caller (`read-ranges.ts`) always fetches with read_committed, because only such a response lists the aborted transactions. That
+// response ends at the last stable offset. If the user wants read_uncommitted, the *unstable* records after it are fetched alone too.
 import { type IsolationLevel, offsetRanges } from '../admin/offsets.ts'
 import type { CancelSignal } from '../cancel.ts'
 import type { KafkaClient } from '../kafka-client.ts'
@@ -35,17 +37,28 @@ export interface RangeStep<Range> {
 interface AdvancerOptions {
   readonly client: KafkaClient
   readonly topic: string
+  /** The isolation level that the user wants, which may differ from that of the responses. */
   readonly isolation: IsolationLevel
+  /** The topic's id from the first response. `readPartition` uses it to notice that the topic was recreated. */
   readonly known: KnownTopic
   readonly signal: CancelSignal
   /** The time limit for fetching a partition alone, including retries. */
   readonly timeoutMs: number
-  /** Called for offsets that are no longer in the log. `to` is exclusive. */
+  /** Called for offsets that are no longer in the log, because retention deleted them or the log was truncated. `to` is exclusive. */
   readonly onDeleted?: (partition: number, from: number, to: number) => void
 }
 
 /** The partition errors that `advanceByResponse` handles. It ignores partitions with any other error. */
 export const advanceableErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
+
+/** Why a response has no batches for a range, although the partition has no error. */
+type EmptyReason = 'records-left-out' | 'only-unstable-records' | 'end-of-log'
+
+function explainEmptyPartition(fetched: FetchedPartition, nextOffset: number, isolation: IsolationLevel): EmptyReason {
+  if (nextOffset < fetched.lastStableOffset) return 'records-left-out'
+  const wantsUnstableRecords = isolation === 'read_uncommitted'
+  return wantsUnstableRecords && nextOffset < fetched.highWatermark ? 'only-unstable-records' : 'end-of-log'
+}
 
 export class RangeAdvancer<Range extends OffsetRange> {
   readonly #options: AdvancerOptions
@@ -54,10 +67,7 @@ export class RangeAdvancer<Range extends OffsetRange> {
     this.#options = options
   }
 
-  /**
-   * Advances the ranges by a read_committed response, which ends at the last stable offset. If the caller wants read_uncommitted, a
-   * range may continue after that offset. Such ranges are returned as `unstableRanges`, and have to be finished with `fetchAlone`.
-   */
+  /** Advances the ranges by one response. The caller has to finish the returned `unstableRanges` with `fetchAlone`. */
   async advanceByResponse(
     ranges: readonly Range[],
     fetchedPartitions: readonly FetchedPartition[],
@@ -75,19 +85,24 @@ export class RangeAdvancer<Range extends OffsetRange> {
       const startsWithDamage = damagedBytesAtStart !== undefined || fetched.error === 'CORRUPT_MESSAGE'
       if (startsWithDamage) {
         steps.push(await this.fetchAlone(range))
-      } else if (batches.length > 0) {
-        steps.push(
-          this.#advanceOverBatches(range, { batches, bytes: fetched.records.length, startOffset: fetched.logStartOffset }),
-        )
-      } else if (range.next < fetched.lastStableOffset) {
-        // The partition has records, but none were returned. If other partitions have filled the response, the next request tries again.
-        // If the whole response is empty, repeating it would not help, so the partition is fetched alone.
-        if (isWholeResponseEmpty) steps.push(await this.fetchAlone(range))
-      } else if (isolation === 'read_uncommitted' && range.next < fetched.highWatermark) {
-        unstableRanges.push(range)
-      } else {
-        // The readable part of the log ends before the range does.
-        steps.push(this.#skipTo(range, range.to))
+        continue
+      }
+      if (batches.length > 0) {
+        const response = { batches, bytes: fetched.records.length, startOffset: fetched.logStartOffset }
+        steps.push(this.#advanceOverBatches(range, response))
+        continue
+      }
+      switch (explainEmptyPartition(fetched, range.next, isolation)) {
+        case 'records-left-out':
+          // Usually other partitions have filled the response, and the next request tries again. If not, repeating it would not help.
+          if (isWholeResponseEmpty) steps.push(await this.fetchAlone(range))
+          break
+        case 'only-unstable-records':
+          unstableRanges.push(range)
+          break
+        case 'end-of-log':
+          steps.push(this.#skipRest(range))
+          break
       }
     }
     const outOfRange = fetchedPartitions.filter(fetched => fetched.error === 'OFFSET_OUT_OF_RANGE')
@@ -103,7 +118,7 @@ export class RangeAdvancer<Range extends OffsetRange> {
     if (response.batches.length > 0) return this.#advanceOverBatches(range, response)
     // There are no batches if the offset is before the start of the log, or if the log ends before the range does.
     const isBeforeLogStart = range.next < response.startOffset
-    return this.#skipTo(range, isBeforeLogStart ? response.startOffset : range.to)
+    return isBeforeLogStart ? this.#skipTo(range, response.startOffset) : this.#skipRest(range)
   }
 
   /** Advances a range that starts with spare batches, without a request. */
@@ -114,14 +129,12 @@ export class RangeAdvancer<Range extends OffsetRange> {
 
   /** Moves the range past the batches of a response, and past the spare batches that follow them without a gap. */
   #advanceOverBatches(range: Range, response: Pick<PartitionAnswer, 'batches' | 'bytes' | 'startOffset'>): RangeStep<Range> {
-    const { partition, to, next: fromOffset, spare } = range
-    const offsetAfterResponse = findOffsetAfter(response.batches) ?? fromOffset
-    const batches = spare === undefined ? response.batches : [...response.batches, ...spare.from(offsetAfterResponse)]
-    spare?.keep(response.batches, range)
+    const { partition, to, next: fromOffset } = range
+    const batches = exchangeSpareBatches(range, response.batches)
     const [firstBatch] = batches
-    const firstOffset = firstBatch === undefined ? to : getFirstOffset(firstBatch)
-    // Only offsets before the start of the log count as deleted. A gap after the start comes from compaction.
-    const deletedTo = Math.min(response.startOffset, firstOffset, to)
+    const gapEnd = firstBatch === undefined ? to : Math.min(getFirstOffset(firstBatch), to)
+    // Of a gap before the first batch, only the part before the start of the log counts as deleted. The rest comes from compaction.
+    const deletedTo = Math.min(gapEnd, response.startOffset)
     if (fromOffset < deletedTo) this.#options.onDeleted?.(partition, fromOffset, deletedTo)
     range.next = Math.min(findOffsetAfter(batches) ?? to, to)
     return { range, fromOffset, toOffset: range.next, received: { batches, bytes: response.bytes } }
@@ -140,9 +153,15 @@ export class RangeAdvancer<Range extends OffsetRange> {
       const { startOffset = 0, endOffset = 0 } = bounds[index] ?? {}
       if (range.next < startOffset) return this.#skipTo(range, startOffset)
       const wasTruncated = range.next > endOffset
-      // If the offset is within the log after all, nothing is skipped, and the request is repeated.
-      return this.#skipTo(range, wasTruncated ? range.to : range.next)
+      if (wasTruncated) return this.#skipRest(range)
+      // The offset is within the log after all, so nothing is skipped, and the request is repeated.
+      return this.#skipTo(range, range.next)
     })
+  }
+
+  /** Finishes a range that extends beyond the readable end of the log. As after a truncation, its remaining offsets count as deleted. */
+  #skipRest(range: Range): RangeStep<Range> {
+    return this.#skipTo(range, range.to)
   }
 
   /** Moves the range to `offset`, and reports the skipped offsets as deleted. */
@@ -152,6 +171,16 @@ export class RangeAdvancer<Range extends OffsetRange> {
     if (fromOffset < range.next) this.#options.onDeleted?.(range.partition, fromOffset, range.next)
     return { range, fromOffset, toOffset: range.next, received: undefined }
   }
+}
+
+/** Returns the received batches, followed by the cached ones that continue them. Also caches those that extend beyond the range. */
+function exchangeSpareBatches(range: OffsetRange, received: readonly FetchedOrDamagedBatch[]): readonly FetchedOrDamagedBatch[] {
+  const { spare: cache } = range
+  if (cache === undefined) return received
+  const offsetAfterReceived = findOffsetAfter(received) ?? range.next
+  const cachedContinuation = cache.from(offsetAfterReceived)
+  cache.keep(received, range)
+  return [...received, ...cachedContinuation]
 }
 
 const getFirstOffset = (batch: FetchedOrDamagedBatch): number => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset)

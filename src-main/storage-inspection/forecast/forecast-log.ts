@@ -54,12 +54,11 @@ export function* openForecastLog(env: StorageEnv, request: LogToRead): Generator
   const logEndOffset = segments.active.nextOffset()
   if (request.rollFirst && segments.active.sizeBytes > 0)
     segments.add(new Segment(files, { directory, baseOffset: logEndOffset }, emptySegmentSizes, { nowMs: 0, rollJitterMs: 0 }))
+  // The offsets that a broker has reported are kept within the files. Without them, the whole log counts as readable.
   const logStartOffset = Math.max(offsets.logStart ?? 0, segments.first.baseOffset)
   const highWatermark = Math.min(offsets.highWatermark ?? logEndOffset, logEndOffset)
   const log = { directory, segments, logStartOffset, logEndOffset, highWatermark }
   const producerStates = yield* loadProducerStates(context, log, request.isEstimate)
-  // A transaction is open if the files or the running broker report it.
-  const firstUnstableOffset = Math.min(producerStates.firstUnstableOffset() ?? highWatermark, offsets.lastStable ?? highWatermark)
   return {
     segments,
     config,
@@ -68,9 +67,19 @@ export function* openForecastLog(env: StorageEnv, request: LogToRead): Generator
     highWatermark,
     producerStates,
     firstDirtyOffset: request.firstDirtyOffset ?? undefined,
-    lastStableOffset: Math.max(Math.min(firstUnstableOffset, highWatermark), logStartOffset),
+    lastStableOffset: findLastStableOffset(log, producerStates, offsets),
     close: () => files.closeAll(),
   }
+}
+
+/** Returns where the oldest open transaction starts, according to the files or the running broker, or else the high watermark. */
+function findLastStableOffset(log: StoredLog, producerStates: ProducerStates, reported: Partial<LiveOffsets>): number {
+  const { logStartOffset, highWatermark } = log
+  const accordingToFiles = producerStates.firstUnstableOffset() ?? highWatermark
+  const accordingToBroker = reported.lastStable ?? highWatermark
+  const lowestOffset = Math.min(accordingToFiles, accordingToBroker, highWatermark)
+  // Retention may have deleted the first records of an open transaction.
+  return Math.max(lowestOffset, logStartOffset)
 }
 
 function* loadSegments(context: SegmentContext, directory: string, config: LogConfig): Generator<undefined, SegmentList> {

@@ -53,14 +53,25 @@ const mayShareAPartition = (a: TimelineEvent, b: TimelineEvent): boolean =>
   listTopics(a).some(topic => listTopics(b).includes(topic)) &&
   (a.partition === null || b.partition === null || a.partition === b.partition)
 
-/** Describes and ranks a problem for the headline. A leader loss is stored as an instant, but lasts until a later event resolves it. */
-function describeProblem(event: TimelineEvent, allItems: readonly AxisItem[]) {
+interface Problem {
+  readonly event: TimelineEvent
+  readonly text: string
+  readonly isOngoing: boolean
+}
+
+/** Describes a problem for the headline. A leader loss is stored as an instant, but lasts until a later event resolves it. */
+function describeProblem(event: TimelineEvent, allItems: readonly AxisItem[]): Problem {
   const isLeaderLost = event.kind === 'election' && leaderLostText.test(event.text)
   const backAtMs = isLeaderLost ? findLeaderBackAtMs(event, allItems) : undefined
   const text = backAtMs === undefined ? event.text : words.lasted(event.text, backAtMs - event.atMs)
   const isOngoing = event.isOpen || (isLeaderLost && backAtMs === undefined)
-  // Any ongoing problem ranks above all that have ended.
-  return { event, text, rank: severity[event.level] + (isOngoing ? severity.error : 0) }
+  return { event, text, isOngoing }
+}
+
+/** Sorts the worst problem last. An ongoing problem is worse than any that has ended, and otherwise the severity decides. */
+function compareProblems(a: Problem, b: Problem): number {
+  if (a.isOngoing !== b.isOngoing) return a.isOngoing ? 1 : -1
+  return severity[a.event.level] - severity[b.event.level]
 }
 
 /** The first rule that returns a sentence wins. A sentence has a `main` statement, and the details in `rest`. */
@@ -68,10 +79,10 @@ const headlineRules = {
   problem: ({ events, lag, all: allItems }) => {
     const problems = events.filter(({ level }) => level !== 'info')
     const elections = allItems.filter(({ kind }) => kind === 'election')
-    // Prefer ongoing problems, then the most severe, then the newest.
+    // The events are in order of time, so the newest of equally bad problems ends up last.
     const worst = problems
       .map(event => describeProblem(event, elections))
-      .sort((a, b) => a.rank - b.rank)
+      .sort(compareProblems)
       .at(-1)
     if (worst === undefined) return undefined
     const growth = findNotableGrowthAfter(worst.event, lag)

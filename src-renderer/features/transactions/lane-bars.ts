@@ -18,11 +18,13 @@ const severity = { committed: 0, aborted: 1, open: 2 } as const
 
 /** Computes the bars of one lane. `spans` must be sorted by start time. Bars that would touch are merged. */
 export function layoutLaneBars(spans: readonly TransactionSpan[], { fromMs, toMs }: TimeRange, widthPx: number): LaneBar[] {
-  const timeToPx = (atMs: number) => ((Math.min(Math.max(atMs, fromMs), toMs) - fromMs) / (toMs - fromMs)) * widthPx
+  const clampToRange = (atMs: number) => Math.min(Math.max(atMs, fromMs), toMs)
+  const timeToPx = (atMs: number) => ((clampToRange(atMs) - fromMs) / (toMs - fromMs)) * widthPx
   const bars: LaneBar[] = []
   for (const span of spans) {
     const endMs = span.endedAtMs ?? toMs
     if (endMs < fromMs || span.startedAtMs > toMs) continue
+    // A bar at the right edge moves left, so that its minimum width still fits.
     const leftPx = Math.min(timeToPx(span.startedAtMs), widthPx - barMinPx)
     const bar = { spans: [span], leftPx, widthPx: Math.max(timeToPx(endMs) - leftPx, barMinPx), outcome: span.outcome }
     const previousBar = bars.at(-1)
@@ -52,6 +54,21 @@ const lanesMax = 12
 /** A transaction that is open for longer than this noticeably delays consumers. */
 const longRunningMs = 5_000
 
+/** Returns when the lane's long-running transaction started, or undefined if it has none. */
+function findLongRunningStartMs({ spans }: Lane, nowMs: number): number | undefined {
+  const { startedAtMs, endedAtMs } = spans.at(-1) as TransactionSpan
+  const isLongRunning = endedAtMs === null && nowMs - startedAtMs > longRunningMs
+  return isLongRunning ? startedAtMs : undefined
+}
+
+/** Sorts the lanes with a long-running transaction first, longest first. All other lanes are equal. */
+function compareLongRunning(a: Lane, b: Lane, nowMs: number): number {
+  const aStartMs = findLongRunningStartMs(a, nowMs)
+  const bStartMs = findLongRunningStartMs(b, nowMs)
+  if (aStartMs === undefined) return bStartMs === undefined ? 0 : 1
+  return bStartMs === undefined ? -1 : aStartMs - bStartMs
+}
+
 /**
  * Builds a lane for each transactional id that is active in the range. Those with a long-running transaction come first (longest first),
  * and then the rest by name, because sorting by time would reorder them constantly. If not all lanes fit, the selected one goes on top.
@@ -63,15 +80,12 @@ export function buildLanes(
 ): { readonly lanes: readonly Lane[]; readonly hidden: number } {
   const visible = spans.filter(span => (span.endedAtMs === null || span.endedAtMs >= fromMs) && span.startedAtMs <= toMs)
   const byId = groupedBy(visible, span => span.transactionalId)
-  // Lanes are sorted by ascending rank, and by id if their ranks are equal.
-  const rankLane = (lane: Lane): number => {
-    if (lane.id === selectedId && byId.size > lanesMax) return 0
-    const last = lane.spans.at(-1) as TransactionSpan
-    const isLongRunning = last.endedAtMs === null && toMs - last.startedAtMs > longRunningMs
-    return isLongRunning ? last.startedAtMs : Number.POSITIVE_INFINITY
+  const pinnedId = byId.size > lanesMax ? selectedId : null
+  const compareLanes = (a: Lane, b: Lane): number => {
+    if (a.id === pinnedId) return -1
+    if (b.id === pinnedId) return 1
+    return compareLongRunning(a, b, toMs) || compareIds(a, b)
   }
-  const lanes = [...byId]
-    .map(([id, laneSpans]) => ({ id, spans: laneSpans }))
-    .sort((a, b) => (rankLane(a) === rankLane(b) ? compareIds(a, b) : rankLane(a) - rankLane(b)))
+  const lanes = [...byId].map(([id, laneSpans]) => ({ id, spans: laneSpans })).sort(compareLanes)
   return { lanes: lanes.slice(0, lanesMax), hidden: Math.max(0, lanes.length - lanesMax) }
 }

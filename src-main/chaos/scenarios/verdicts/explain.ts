@@ -39,7 +39,7 @@ function traceInput(input: LinkedInput, { history, logs }: Evidence, outputTopic
   const isPastInput = (it: ClientEvent) => isInInputPartition(it) && it.offset > offset
   const hadNoEffect = (it: ClientEvent) => !hasSucceeded(it) || !isCommitted(it)
   const commit = history.commits.find(isPastInput)
-  const commitOrder = commit?.order ?? Number.POSITIVE_INFINITY
+  const isBeforeCommit = (it: ClientEvent) => commit === undefined || it.order < commit.order
   const checksums = new Set(input.outputs.map(it => it.record.checksum))
   // An output that is not in the log can be recognized only by its key, and only if no other input has that key.
   const isKeyUnique = listLoggedRecords(logs, 'visible', input.log.topic).filter(it => it.record.key === key).length <= 1
@@ -49,7 +49,7 @@ function traceInput(input: LinkedInput, { history, logs }: Evidence, outputTopic
     produced: history.produced.find(it => isInInputPartition(it) && it.offset === offset),
     deliveries: history.fetched.filter(it => isInInputPartition(it) && it.offset <= offset && offset < it.offset + it.count),
     commit,
-    failedCommits: history.commitRequests.filter(it => isPastInput(it) && hadNoEffect(it) && it.order < commitOrder),
+    failedCommits: history.commitRequests.filter(it => isPastInput(it) && hadNoEffect(it) && isBeforeCommit(it)),
     attempts: history.produced.filter(
       it => it.topic === outputTopicHash && (checksums.has(it.checksum) || (isKeyUnique && it.key === key)),
     ),
@@ -89,6 +89,12 @@ const toSteps = (events: readonly (ClientEvent | undefined)[], describe: (event:
     .filter((_, index, { length }) => index < eventsShown - 1 || index === length - 1)
     .map(it => ({ atMs: it.atMs, order: it.order, text: describe(it) }))
 
+/** Sorts by time. Within the same millisecond, requests keep their order, and faults come after them. */
+function compareSteps(a: Step, b: Step): number {
+  const afterAllRequests = Number.MAX_VALUE
+  return a.atMs - b.atMs || (a.order ?? afterAllRequests) - (b.order ?? afterAllRequests)
+}
+
 /** Merges the steps with the faults that were active between the first of them and `untilMs`. */
 function narrate(steps: readonly Step[], untilMs: number, { disruptions, startMs }: Evidence): string[] {
   const firstMs = Math.min(...steps.map(it => it.atMs))
@@ -96,11 +102,12 @@ function narrate(steps: readonly Step[], untilMs: number, { disruptions, startMs
     .filter(it => it.untilMs >= firstMs && it.fromMs <= untilMs)
     .map((it): Step => ({ atMs: it.fromMs, text: `Fault: ${it.sentence.replace(/\.$/, '')}` }))
   return [...steps, ...faults]
-    .toSorted((a, b) => a.atMs - b.atMs || (a.order ?? Number.MAX_VALUE) - (b.order ?? Number.MAX_VALUE))
+    .toSorted(compareSteps)
     .map(({ atMs, text }) => `${(Math.max(0, atMs - startMs) / 1_000).toFixed(3)} s: ${text}`)
 }
 
-function narrateTrace({ input, produced, deliveries, commit, failedCommits, attempts }: Trace, evidence: Evidence): string[] {
+function narrateTrace(trace: Trace, evidence: Evidence): string[] {
+  const { input, produced, deliveries, commit, failedCommits, attempts } = trace
   const steps = [
     ...toSteps([produced], () => (input.record.state === 'aborted' ? 'Produced in a transaction that was aborted' : 'Produced')),
     ...toSteps(deliveries, it => describeDelivery(it, evidence)),
@@ -112,16 +119,22 @@ function narrateTrace({ input, produced, deliveries, commit, failedCommits, atte
   const lastMs = Math.max(...steps.map(it => it.atMs))
   // For a missing record, the fault that prevented its output comes after its last step.
   const nextFaultMs = evidence.disruptions.find(it => it.fromMs >= lastMs)?.fromMs ?? lastMs
-  const ending = [
-    ...(deliveries.length === 0 ? ['Never delivered'] : []),
-    ...(hasOutput ? [] : [attempts.some(hasSucceeded) ? 'No committed output is in the log' : 'Output never written']),
+  return [...narrate(steps, hasOutput ? lastMs : nextFaultMs, evidence), ...describeEnding(trace)]
+}
+
+/** Returns the closing lines, which have no time. They say what did not happen to the record, or was not seen to happen. */
+function describeEnding({ input, deliveries, commit, attempts }: Trace): string[] {
+  const lines: string[] = []
+  if (deliveries.length === 0) lines.push('Never delivered')
+  const [firstOutput] = input.outputs
+  if (firstOutput === undefined) {
+    lines.push(attempts.some(hasSucceeded) ? 'No committed output is in the log' : 'Output never written')
+  } else if (attempts.length === 0) {
     // The logs are read after the request history, so they may have an output for which no attempt was seen.
-    ...(attempts.length === 0 ? input.outputs.slice(0, 1) : []).map(
-      it => `Output written later, to ${describePosition(it.log, it.record.offset)}`,
-    ),
-    ...(commit === undefined ? ['Offset not committed'] : []),
-  ]
-  return [...narrate(steps, hasOutput ? lastMs : nextFaultMs, evidence), ...ending]
+    lines.push(`Output written later, to ${describePosition(firstOutput.log, firstOutput.record.offset)}`)
+  }
+  if (commit === undefined) lines.push('Offset not committed')
+  return lines
 }
 
 /** Tells what happened to the first few of these records, and names the bug that the first one points to. */

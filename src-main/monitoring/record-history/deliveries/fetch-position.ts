@@ -71,7 +71,8 @@ function hasResumedWithoutOffset(record: ObservedRecord, groupId: string, firstC
   const earlyConsumer = listConsumers(record, groupId).find(({ candidateConnections }) =>
     candidateConnections.every(it => it.firstOffset <= offset),
   )
-  const startedMs = earlyConsumer?.candidateConnections[0]?.firstMs ?? Infinity
+  const startedMs = earlyConsumer?.candidateConnections[0]?.firstMs
+  if (startedMs === undefined) return false
   const emptyOffsetFetches = traffic.offsetFetches.filter(it => it.groupId === groupId && it.offset <= noCommittedOffset)
   return emptyOffsetFetches.some(it => it.atMs > startedMs && it.atMs <= firstCommitPastMs)
 }
@@ -89,14 +90,16 @@ function findConnectionStartedAfterRecord(
 ): FetchConnection | undefined {
   const { offset, evidence } = record
   // The requests of all brokers are known only from this time on. A consumer that started earlier may have made a fetch that we missed.
-  const fullyObservedSinceMs = evidence.observed.sinceMs ?? Infinity
+  const fullyObservedSinceMs = evidence.observed.sinceMs
+  if (fullyObservedSinceMs === null) return undefined
   const consumers = listConsumers(record, groupId)
-  // Only the consumers after the last one that started before the record can have missed it.
+  // Only the consumers after the last one that started at or before the record can have missed it. If none did, that is all of them.
   const lastEarlierIndex = consumers.findLastIndex(it => it.candidateConnections.some(fetcher => fetcher.firstOffset <= offset))
   const laterConsumers = consumers.slice(lastEarlierIndex + 1)
-  const consumerWithoutOffset = laterConsumers.find(
-    ({ committedOffset, atMs: startedMs }) =>
-      committedOffset === noCommittedOffset && startedMs >= fullyObservedSinceMs && startedMs <= firstCommitPastMs,
-  )
+  const consumerWithoutOffset = laterConsumers.find(({ committedOffset, atMs: startedMs }) => {
+    const wasFullyObserved = startedMs >= fullyObservedSinceMs
+    const startedBeforeCommitPastRecord = startedMs <= firstCommitPastMs
+    return committedOffset === noCommittedOffset && wasFullyObserved && startedBeforeCommitPastRecord
+  })
   return consumerWithoutOffset?.candidateConnections[0]
 }

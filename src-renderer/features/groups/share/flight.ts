@@ -70,10 +70,13 @@ const cellsMax = 50
 const weights: Readonly<Record<RecordStatus, number>> = { empty: 0, done: 1, waiting: 2, held: 3, dropped: 4 }
 const comesBackWeight = 5
 
-/** Ranks a run by its status, and within a status by its delivery count. Records that keep coming back rank highest. */
-function rankRun(run: FlightRun): number {
-  const statusWeight = keepsBeingRedelivered(run) ? comesBackWeight : weights[toStatus(run)]
-  return statusWeight * 100 + run.deliveryCount
+const weighStatus = (run: FlightRun): number => (keepsBeingRedelivered(run) ? comesBackWeight : weights[toStatus(run)])
+
+/** Runs rank by their status, and within a status by their delivery count. Records that keep coming back rank highest. */
+function outranks(run: FlightRun, other: FlightRun): boolean {
+  const weight = weighStatus(run)
+  const otherWeight = weighStatus(other)
+  return weight === otherWeight ? run.deliveryCount > other.deliveryCount : weight > otherWeight
 }
 
 /** Builds a strip's cells, beginning at the start offset. If a cell has to cover several records, it shows the highest-ranked one. */
@@ -88,17 +91,22 @@ export function buildCells(partition: PartitionFlight): readonly StripCell[] {
     const lastCell = Math.min(cellsMax - 1, findCell(run.lastOffset))
     for (let cell = findCell(run.firstOffset); cell <= lastCell; cell += 1) {
       const bestSoFar = runByCell[cell]
-      if (bestSoFar === undefined || rankRun(run) > rankRun(bestSoFar)) runByCell[cell] = run
+      if (bestSoFar === undefined || outranks(run, bestSoFar)) runByCell[cell] = run
     }
   }
-  return runByCell.map((run, cell) => ({
-    firstOffset: startOffset + cell * recordsPerCell,
-    lastOffset: Math.min(lastOffset, startOffset + (cell + 1) * recordsPerCell - 1),
-    offset: Math.max(run.firstOffset, startOffset + cell * recordsPerCell),
-    status: toStatus(run),
-    deliveryCount: run.deliveryCount,
-    comesBack: keepsBeingRedelivered(run),
-  }))
+  return runByCell.map((run, cell) => {
+    const cellStart = startOffset + cell * recordsPerCell
+    const nextCellStart = cellStart + recordsPerCell
+    return {
+      firstOffset: cellStart,
+      lastOffset: Math.min(lastOffset, nextCellStart - 1),
+      // The run's first record within this cell.
+      offset: Math.max(run.firstOffset, cellStart),
+      status: toStatus(run),
+      deliveryCount: run.deliveryCount,
+      comesBack: keepsBeingRedelivered(run),
+    }
+  })
 }
 
 /** One record in the table. */

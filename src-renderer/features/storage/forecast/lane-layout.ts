@@ -40,15 +40,28 @@ const pieceWidthMin = 4
 const deletedWidthShare = { least: 0.12, most: 0.6 }
 const timeSpanMinMs = 60_000
 
+/** Avoids a division by zero. */
+const toDivisor = (bytes: number): number => Math.max(1, bytes)
+
 export function computeLaneScale(forecasts: readonly Forecast[], asOfMs: number, widthPx: number): LaneScale {
+  // The lane that deletes the most fills the space left of `nowX`.
   const deletedBytes = Math.max(...forecasts.map(({ deletion }) => deletion.bytes))
-  const allBytes = Math.max(1, ...forecasts.map(({ segments }) => sumBytes(segments)))
-  const share = Math.min(deletedWidthShare.most, Math.max(deletedWidthShare.least, deletedBytes / allBytes))
-  const nowX = deletedBytes === 0 ? 0 : Math.round(widthPx * share)
-  const times = forecasts.flatMap(forecast => forecastDeletionTimes(forecast, asOfMs).map(({ atMs }) => atMs ?? asOfMs))
-  const endMs = times.reduce((latest, atMs) => Math.max(latest, atMs), asOfMs + timeSpanMinMs)
-  return { widthPx, nowX, asOfMs, endMs, pxPerDeletedByte: nowX / Math.max(1, deletedBytes) }
+  const nowX = deletedBytes === 0 ? 0 : Math.round(widthPx * chooseDeletedWidthShare(deletedBytes, forecasts))
+  const deletionTimesMs = forecasts.flatMap(forecast => forecastDeletionTimes(forecast, asOfMs).flatMap(({ atMs }) => atMs ?? []))
+  const earliestEndMs = asOfMs + timeSpanMinMs
+  const endMs = deletionTimesMs.reduce((latest, atMs) => Math.max(latest, atMs), earliestEndMs)
+  return { widthPx, nowX, asOfMs, endMs, pxPerDeletedByte: nowX / toDivisor(deletedBytes) }
 }
+
+/** Deleting 30% of the log takes 30% of the width. The limits leave both sides of `nowX` wide enough to read. */
+function chooseDeletedWidthShare(deletedBytes: number, forecasts: readonly Forecast[]): number {
+  const logBytes = Math.max(...forecasts.map(({ segments }) => sumBytes(segments)))
+  const deletedShare = deletedBytes / toDivisor(logBytes)
+  return Math.min(deletedWidthShare.most, Math.max(deletedWidthShare.least, deletedShare))
+}
+
+/** Returns the left edge of a lane's first segment. It is chosen so that the segments that the next check deletes end at `nowX`. */
+const findLaneStartX = ({ deletion }: Forecast, scale: LaneScale): number => scale.nowX - deletion.bytes * scale.pxPerDeletedByte
 
 export const laneX = ({ widthPx, nowX, asOfMs, endMs }: LaneScale, atMs: number): number =>
   nowX + ((atMs - asOfMs) / (endMs - asOfMs)) * (widthPx - nowX)
@@ -58,7 +71,7 @@ export function layoutLanePieces(forecast: Forecast, scale: LaneScale): LanePiec
   const ends = computeSegmentEnds(forecast, scale)
   const pieces: LanePiece[] = []
   let first = 0
-  let x = scale.nowX - forecast.deletion.bytes * scale.pxPerDeletedByte
+  let x = findLaneStartX(forecast, scale)
   for (const [index, { end, kind }] of ends.entries()) {
     const mergesWithNext = end - x < pieceWidthMin && ends[index + 1]?.kind === kind
     if (mergesWithNext) continue
@@ -73,22 +86,29 @@ export function layoutLanePieces(forecast: Forecast, scale: LaneScale): LanePiec
 
 /** Returns the x position at which each segment ends. */
 function computeSegmentEnds(forecast: Forecast, scale: LaneScale): { readonly end: number; readonly kind: PieceKind }[] {
-  const { segments, deletion } = forecast
+  const { segments } = forecast
   const times = forecastDeletionTimes(forecast, scale.asOfMs)
-  const keptBytes = Math.max(1, sumBytes(segments.filter((_, index) => times[index]?.atMs === null)))
-  // `end` moves to the right with each segment. It starts at the left edge of the first one.
-  let end = scale.nowX - deletion.bytes * scale.pxPerDeletedByte
+  const keptBytes = toDivisor(sumBytes(segments.filter((_, index) => times[index]?.atMs === null)))
+  // `end` moves to the right with each segment.
+  let end = findLaneStartX(forecast, scale)
   let keptStartX: number | undefined
   return segments.map(({ sizeBytes, isDeleted }, index) => {
     const atMs = times[index]?.atMs ?? null
-    if (isDeleted) end += sizeBytes * scale.pxPerDeletedByte
-    else if (atMs !== null) end = Math.max(scale.nowX, laneX(scale, atMs))
-    else {
-      // Segments without a deletion time fill the rest of the lane, so only their order and relative sizes are meaningful.
+    const kind = classifyPiece(isDeleted, atMs, index === segments.length - 1)
+    if (isDeleted) {
+      // Left of `nowX`, the width of a segment shows its size.
+      end += sizeBytes * scale.pxPerDeletedByte
+    } else if (atMs !== null) {
+      // On the time axis, a segment ends at its deletion time, or at `nowX` if that time has passed.
+      end = Math.max(scale.nowX, laneX(scale, atMs))
+    } else {
+      // Segments without a deletion time share the rest of the lane in proportion to their sizes.
       keptStartX ??= Math.max(scale.nowX, end)
-      end = Math.max(end, keptStartX) + (sizeBytes / keptBytes) * (scale.widthPx - keptStartX)
+      const remainingWidthPx = scale.widthPx - keptStartX
+      const startX = Math.max(end, keptStartX)
+      end = startX + (sizeBytes / keptBytes) * remainingWidthPx
     }
-    return { end, kind: classifyPiece(isDeleted, atMs, index === segments.length - 1) }
+    return { end, kind }
   })
 }
 
