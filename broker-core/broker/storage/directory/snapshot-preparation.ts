@@ -6,7 +6,7 @@ import type { Log } from '../log.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { encodeEpochs } from './checkpoints.ts'
 import { cleanShutdownName } from './directory-opening.ts'
-import type { ShutdownFiles as ShutdownFiles } from './log-directory-port.ts'
+import type { ShutdownFiles } from './log-directory-port.ts'
 import { formatCleanShutdown } from './meta-properties.ts'
 
 /**
