@@ -18,24 +18,26 @@ export function withStartableProperties(shape: ClusterShape, notice: (title: str
     // All brokers get the same user properties, so it is enough to parse those of broker 1.
     brokerConfig(nodeProperties(shape, 1), warning => warnings.push(warning))
   } catch (error) {
-    const problems = error instanceof ConfigError ? error.problems : []
-    const fromCommandLine = problems.filter(({ name }) => Object.hasOwn(overrides, name))
-    if (fromCommandLine.length > 0)
-      throw new ConfigError(
-        fromCommandLine.map(({ message, name }) => `--override ${name}: ${message}`).join('; '),
-        fromCommandLine,
-      )
-    const fromSettings = problems.filter(({ name }) => Object.hasOwn(savedProperties, name))
-    if (fromSettings.length === 0) throw error
-    for (const { message } of fromSettings) notice('Settings', `ignored a saved server property: ${message}`)
-    const isKept = ([name]: readonly [string, string]) => !fromSettings.some(problem => problem.name === name)
-    return withStartableProperties(
-      { ...shape, chosen: Object.fromEntries(Object.entries(savedProperties).filter(isKept)) },
-      notice,
-    )
+    if (!(error instanceof ConfigError)) throw error
+    assertValidOverrides(error, overrides)
+    const savedProblems = error.problems.filter(({ name }) => Object.hasOwn(savedProperties, name))
+    if (savedProblems.length === 0) throw error
+    for (const { message } of savedProblems) notice('Settings', `ignored a saved server property: ${message}`)
+    const badNames = new Set(savedProblems.map(({ name }) => name))
+    const remainingProperties = Object.fromEntries(Object.entries(savedProperties).filter(([name]) => !badNames.has(name)))
+    // The remaining properties are checked again. Each round removes at least one, so the recursion ends.
+    return withStartableProperties({ ...shape, chosen: remainingProperties }, notice)
   }
   for (const warning of warnings) notice('Configuration', warning)
   return shape
+}
+
+/** Throws a ConfigError that names the option, if any of the problems is with a property from `--override`. */
+function assertValidOverrides({ problems }: ConfigError, overrides: ClusterShape['overrides']): void {
+  const overrideProblems = problems.filter(({ name }) => Object.hasOwn(overrides, name))
+  if (overrideProblems.length === 0) return
+  const messages = overrideProblems.map(({ message, name }) => `--override ${name}: ${message}`)
+  throw new ConfigError(messages.join('; '), overrideProblems)
 }
 
 /** A one-sentence description of each server property that is not the default of a topic setting. */
@@ -98,7 +100,10 @@ export const serverProperties: readonly ConfigDefinition[] = Object.keys(brokerC
   .flatMap(name => buildDefinition(name) ?? [])
   .sort((a, b) => (a.name < b.name ? -1 : 1))
 
-/** Undefined for a property without a description. It can still be set on the command line. */
+/**
+ * Returns undefined for a property that the settings don't offer: one that has no description, has no effect on these brokers, or is a
+ * class name or a password. Such a property can still be set on the command line.
+ */
 function buildDefinition(name: string): ConfigDefinition | undefined {
   const entry = brokerConfigEntry(name)
   // Some broker properties are the default of a topic setting, as log.retention.ms is for retention.ms. `topicName` names that setting.

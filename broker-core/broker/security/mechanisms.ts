@@ -52,30 +52,46 @@ export function mechanismsOf(listener: ListenerSettings, parts: MechanismParts):
   return new Map(enabledMechanisms(listener).map(name => [name, createExchangeFactory(name, listener, parts)]))
 }
 
+/** `enabledMechanisms` has rejected all unsupported names, so any other than the first two is one of `scramMechanisms`. */
 function createExchangeFactory(name: string, listener: ListenerSettings, parts: MechanismParts): () => ServerExchange {
+  if (name === 'PLAIN') return createPlainFactory(listener, parts)
+  if (name === 'OAUTHBEARER') return createOauthFactory(listener, parts)
+  return createScramFactory(name, parts)
+}
+
+/** PLAIN takes its passwords from the listener's JAAS config, which has an option such as `user_ada="secret"` for each user. */
+function createPlainFactory(listener: ListenerSettings, parts: MechanismParts): () => ServerExchange {
+  const jaasOptions = loginOptions(listener, 'PLAIN')
+  const findPassword = (user: string): string | undefined => {
+    // The user that the brokers themselves authenticate as is exempt from the injected fault.
+    const isRejectedByFault = parts.hasChangedPassword(user) && user !== jaasOptions.get('username')
+    // An empty password never matches, because `plainServer` rejects a client that sends one. Undefined would mean an unknown user.
+    return isRejectedByFault ? '' : jaasOptions.get(`user_${user}`)
+  }
+  return () => plainServer(findPassword, parts.env.digest)
+}
+
+function createOauthFactory(listener: ListenerSettings, { env }: MechanismParts): () => ServerExchange {
+  const checkToken = tokenCheck(tokenRulesOf(listener), env)
+  return () => oauthServer(checkToken)
+}
+
+/** SCRAM takes its credentials from the metadata image, or from a delegation token. */
+function createScramFactory(name: string, parts: MechanismParts): () => ServerExchange {
   const { env } = parts
-  if (name === 'PLAIN') {
-    const jaasOptions = loginOptions(listener, name)
-    // The user that the brokers themselves authenticate as is exempt from the fault.
-    const isChanged = (user: string) => parts.hasChangedPassword(user) && user !== jaasOptions.get('username')
-    // Expecting an empty password rejects every attempt, because no client can send one.
-    return () => plainServer(user => (isChanged(user) ? '' : jaasOptions.get(`user_${user}`)), env.digest)
-  }
-  if (name === 'OAUTHBEARER') {
-    const checkToken = tokenCheck(tokenRulesOf(listener), env)
-    return () => oauthServer(checkToken)
-  }
+  // The default only satisfies the type checker.
   const { hash, id } = scramMechanisms[name] ?? { hash: 'sha-256', id: 1 }
-  const secret = env.random.bytes(32)
+  // An unknown user gets a fake salt that is derived from this, so that a client cannot find out which users exist.
+  const fakeSaltSecret = env.random.bytes(32)
   const findUser = (user: string, isToken: boolean): StoredScramUser | undefined => {
     if (isToken) return parts.tokenUser(user, hash)
     const credential = parts.image().scramCredentials.get(scramKey(user, id))
     if (credential === undefined) return undefined
-    // No password matches a random key.
+    // The injected fault replaces the stored key with a random one, which no password matches.
     const storedKey = parts.hasChangedPassword(user) ? env.random.bytes(credential.storedKey.length) : credential.storedKey
     return { password: { ...credential, storedKey }, user: { name: user } }
   }
-  return () => scramServer({ hash, mechanism: name, find: findUser, secret, env })
+  return () => scramServer({ hash, mechanism: name, find: findUser, secret: fakeSaltSecret, env })
 }
 
 /** Returns the credentials with which this node authenticates to other nodes. Throws ConfigError if none are configured. */

@@ -1,4 +1,5 @@
 // Remembers the batches that a broker has recently rejected, so that the record history can explain why a record is not in its topic.
+// A batch names its topic by a *topic key*, which is the same whether a request gives the topic's name or its id.
 import { type Compression, CompressionError } from '../../kafka/env/codec.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { Records, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -36,6 +37,7 @@ const utf8 = new TextDecoder()
 export class RejectionTracker {
   /** Oldest first. */
   all: RejectedBatch[] = []
+  /** Calls `#onResponse` for each Produce response, with the exchange that has its request and its client. */
   readonly observers: readonly ApiObserver[] = [observe(produce, { answered: (...args) => this.#onResponse(...args) })]
   readonly #topics: TopicLookup
   readonly #compression: Compression
@@ -45,7 +47,11 @@ export class RejectionTracker {
     this.#compression = compression
   }
 
-  /** Records the request's batches as rejected. `onlyTopic` and `onlyPartition` limit this to some of the batches. */
+  /**
+   * Records the batches of a Produce request as rejected. There are two callers:
+   * - `#onResponse` calls it for each partition that has an error in the response, with `onlyTopic` and `onlyPartition`.
+   * - An injected fault rejects the whole request, or with `onlyTopic` all batches of one topic.
+   */
   add(
     request: RequestOf<typeof produce>,
     rejection: Pick<RejectedBatch, 'client' | 'error' | 'atMs'>,
@@ -68,8 +74,9 @@ export class RejectionTracker {
 
   /** Whether `rejectionsPerSecondMax` batches have already been recorded in the last second. */
   #isRateLimited(nowMs: number): boolean {
-    const oldestInWindow = this.all.at(-rejectionsPerSecondMax)
-    return oldestInWindow !== undefined && nowMs - oldestInWindow.atMs < 1_000
+    // If the oldest of that many recent batches is less than a second old, all of them are.
+    const oldestOfRecent = this.all.at(-rejectionsPerSecondMax)
+    return oldestOfRecent !== undefined && nowMs - oldestOfRecent.atMs < 1_000
   }
 
   #onResponse({ client, request }: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, atMs: number) {

@@ -1,5 +1,10 @@
-// Finds the schema registry for a CLI command, and its credentials. `given` has the parsed options. The registry comes from `--registry`,
-// from the connection that was saved in the app and is named with `-c`, or from the running app's local cluster.
+// Finds the schema registry for a CLI command, and its credentials. `given` has the parsed options. `--registry` always wins. Without it,
+// the result depends on how the command names its cluster, and on which function it calls:
+//
+//                             no cluster is named          `-c NAME` names a connection that was saved in the app
+//   findSourceRegistry        the running app's registry   that connection's registry, but not the running app's for `-c local`
+//   findBrowseRegistry        the running app's registry   none, except for `-c local`, which gets the running app's
+//   findRegistryFromOption    none                         none
 import { type HttpAddress, serviceUrls } from '../../connections/http/http-address.ts'
 import { addressInUrl } from '../../connections/registry/client.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -14,7 +19,7 @@ type Context = Pick<CommandContext<Options>, 'io' | 'route' | 'loadWriteGuard'> 
 
 /**
  * Returns the registry at `url`, or else that of the saved connection. The CLI cannot read the keychain, so secrets come from the URL or
- * from the properties file that `--command-config` names.
+ * from the properties file that `--command-config` names. Returns null if there is no registry.
  */
 export async function commandRegistry(
   context: Context,
@@ -40,6 +45,7 @@ type SourceContext = Context &
 
 /** The registry of the cluster that a command reads: from `--registry`, or else that of the saved connection or the running app. */
 export async function findSourceRegistry(context: SourceContext): Promise<HttpAddress | null> {
+  // `usesLocalCluster` is true only if the command has no address at all, and so falls back to the app's cluster. `-c local` is an address.
   const { given, usesLocalCluster: namesNoCluster } = context
   if (namesNoCluster && given.registry === undefined) return await findLocalRegistry(context)
   return await commandRegistry(context, given.registry, given.connection)
@@ -65,13 +71,14 @@ const findLocalRegistryIfReachable = (context: Context): Promise<HttpAddress | n
     throw error
   })
 
-/** Rejects unless the app is running. Returns null if it has no registry. */
+/** The registry of the running app's local cluster, or null if it has none. Rejects unless the app is running. */
 async function findLocalRegistry(context: Context): Promise<HttpAddress | null> {
   const { io } = context
   const { requireLocalCluster } = await import('./running-cluster.ts')
   const { registryUrl } = await requireLocalCluster(io)
   const noSavedConnection = undefined
   const address = await commandRegistry(context, registryUrl, noSavedConnection)
+  // If the local cluster requires authentication, the command uses the app's own credentials.
   const { localLogin } = await import('./client-settings.ts')
   const login = await localLogin(io)
   return address === null || login === undefined ? address : { ...address, username: login.username, password: login.password }

@@ -38,10 +38,11 @@ export const rejectedLogin = (detail: string): TunnelError =>
   new TunnelError(`${detail}. To try again, save the connection or restart the command`, { pauseMs: Number.POSITIVE_INFINITY })
 
 /**
- * Starts a transport, and resolves with the function that opens connections through it. `life` works in both directions: the transport
- * must stop when it is aborted, and must abort it when it ends by itself, with a TunnelError as the reason if it has broken down.
+ * Starts a transport, and resolves with the function that opens connections through it. Either side may abort `lifetime`:
+ * - The tunnel aborts it when it is closed or idle, or when the start has failed. The transport must then stop.
+ * - The transport aborts it when it ends by itself. If it has broken down, the reason is a TunnelError, and the tunnel backs off.
  */
-export type StartTransport = (life: AbortController) => Promise<Tunnel['open']>
+export type StartTransport = (lifetime: AbortController) => Promise<Tunnel['open']>
 
 const pauseMinMs = 250
 const pauseMaxMs = 10_000
@@ -52,41 +53,46 @@ const idleMs = 60_000
  * the same error during an exponential backoff. An idle transport is closed after a minute.
  */
 export function restartingTunnel(start: StartTransport, nowMs = (): number => performance.now()): Tunnel {
-  let running: { readonly life: AbortController; readonly open: Promise<Tunnel['open']> } | undefined
+  /** The latest transport. It is starting or running, unless its `lifetime` is aborted. */
+  let transport: { readonly lifetime: AbortController; readonly started: Promise<Tunnel['open']> } | undefined
+  /** The failure that began the current backoff. A successful start clears it. */
   let lastFailure: { readonly error: unknown; readonly pauseMs: number; readonly atMs: number } | undefined
   let isClosed = false
-  const connections = createIdleTracker(() => running?.life.abort())
+  const connections = createIdleTracker(() => transport?.lifetime.abort())
   const backOff = (error: unknown) => {
     const doubledMs = lastFailure === undefined ? pauseMinMs : Math.min(2 * lastFailure.pauseMs, pauseMaxMs)
     const requestedMs = error instanceof TunnelError ? error.pauseMs : undefined
     lastFailure = { error, pauseMs: requestedMs ?? doubledMs, atMs: nowMs() }
   }
-  const startTransport = async (life: AbortController) => {
-    life.signal.addEventListener('abort', () => {
-      const hasBrokenDown = life.signal.reason instanceof TunnelError
-      if (hasBrokenDown) backOff(life.signal.reason)
+  const startTransport = async (lifetime: AbortController) => {
+    lifetime.signal.addEventListener('abort', () => {
+      const hasBrokenDown = lifetime.signal.reason instanceof TunnelError
+      if (hasBrokenDown) backOff(lifetime.signal.reason)
     })
     try {
-      const open = await start(life)
+      const open = await start(lifetime)
       lastFailure = undefined
       return open
     } catch (error) {
       backOff(error)
-      life.abort()
+      // This abort has no TunnelError as its reason, so the callback above doesn't back off again.
+      lifetime.abort()
       throw error
     }
   }
+  /** Returns the current transport's function for opening connections. Starts a new transport if the last one has ended. */
   const ensureTransport = () => {
     if (isClosed) throw new TunnelError('the tunnel was closed')
-    if (running?.life.signal.aborted === false) return running.open
+    if (transport !== undefined && !transport.lifetime.signal.aborted) return transport.started
+    // During a backoff, connections fail with the error that caused it.
     if (lastFailure !== undefined && nowMs() - lastFailure.atMs < lastFailure.pauseMs) throw lastFailure.error
-    const life = new AbortController()
-    running = { life, open: startTransport(life) }
-    return running.open
+    const lifetime = new AbortController()
+    transport = { lifetime, started: startTransport(lifetime) }
+    return transport.started
   }
   return {
     open: endpoint =>
-      connections.count(async () => {
+      connections.openAndTrack(async () => {
         const openThroughTransport = await ensureTransport()
         return await openThroughTransport(endpoint)
       }),
@@ -95,12 +101,12 @@ export function restartingTunnel(start: StartTransport, nowMs = (): number => pe
     },
     close() {
       isClosed = true
-      running?.life.abort()
+      transport?.lifetime.abort()
     },
   }
 }
 
-/** Calls `onIdle` once no connection has been open for `idleMs`. `count` opens a connection, and counts it until it closes or fails. */
+/** Calls `onIdle` once no connection has been open for `idleMs`. `openAndTrack` opens one, and counts it until it closes or fails. */
 function createIdleTracker(onIdle: () => void) {
   let openCount = 0
   let timer: NodeJS.Timeout | undefined
@@ -109,7 +115,7 @@ function createIdleTracker(onIdle: () => void) {
     if (openCount === 0) timer = setTimeout(onIdle, idleMs).unref()
   }
   return {
-    async count(open: () => Promise<Duplex>): Promise<Duplex> {
+    async openAndTrack(open: () => Promise<Duplex>): Promise<Duplex> {
       openCount += 1
       clearTimeout(timer)
       try {

@@ -55,54 +55,61 @@ export interface PracticeCluster {
 
 const offView: PracticeClusterView = { state: 'off', bootstrap: null, brokers: [], failure: null }
 
-/** Real brokers in a temporary directory, so that labs cannot affect the local cluster. */
+/**
+ * Runs real brokers in a temporary directory, so that labs cannot affect the local cluster. `mainFolder` has the script for the brokers'
+ * threads. `connection` is the cluster's entry in the app: it is added when the brokers have started, and removed before they stop.
+ */
 export function createPracticeCluster(
   mainFolder: string,
   connection?: Pick<PracticeConnection, 'renew' | 'remove'>,
 ): PracticeCluster {
   const view = watched(offView)
-  let running: Promise<RunningCluster> | undefined
-  const connectedHosts = new WeakSet<ClusterHost>()
+  /** The cluster that is starting or running. Concurrent calls of `open` share it. */
+  let currentCluster: Promise<RunningCluster> | undefined
+  /** The hosts that have started and are not closed yet. A late `renewConnection` must not bring back the connection of a closed one. */
+  const openHosts = new WeakSet<ClusterHost>()
   const renewConnection = (host: ClusterHost) => {
-    if (connectedHosts.has(host)) connection?.renew(host)
+    if (openHosts.has(host)) connection?.renew(host)
   }
-  const connect = (started: RunningCluster) => {
+  const addConnection = (started: RunningCluster) => {
     const { host } = started.cluster
-    connectedHosts.add(host)
+    openHosts.add(host)
+    // The first renewal creates the connection. It is renewed again whenever a reset or a restore replaces the cluster's data.
     renewConnection(host)
-    // A reset or a restore replaces the cluster's data.
     host.onReplaced(() => renewConnection(host))
     return started
   }
-  const disconnectAndStop = (started: RunningCluster) => {
-    connectedHosts.delete(started.cluster.host)
+  const removeConnectionAndStop = (started: RunningCluster) => {
+    openHosts.delete(started.cluster.host)
     connection?.remove(started.cluster.host)
-    return started.end()
+    return started.stop()
   }
   return {
     view,
     renewConnection,
     async open() {
-      running ??= start(mainFolder, view).then(connect, (error: unknown) => {
-        running = undefined
+      currentCluster ??= start(mainFolder, view).then(addConnection, (error: unknown) => {
+        currentCluster = undefined
         view.set({ ...offView, state: 'failed', failure: messageOf(error) })
         throw error
       })
-      return (await running).cluster.host
+      return (await currentCluster).cluster.host
     },
     async close() {
-      const clusterToClose = running
-      running = undefined
-      await clusterToClose?.then(disconnectAndStop, () => undefined)
+      const clusterToClose = currentCluster
+      currentCluster = undefined
+      // A start in progress is awaited first. If it fails, there is nothing to stop, and `open` reports the error.
+      await clusterToClose?.then(removeConnectionAndStop, () => undefined)
       // The cluster may have been opened again in the meantime.
-      if (running === undefined) view.set(offView)
+      if (currentCluster === undefined) view.set(offView)
     },
   }
 }
 
 interface RunningCluster {
   readonly cluster: LocalCluster
-  readonly end: () => Promise<void>
+  /** Stops the brokers and removes their files. */
+  readonly stop: () => Promise<void>
 }
 
 function start(mainFolder: string, view: Watched<PracticeClusterView>): Promise<RunningCluster> {
@@ -127,19 +134,19 @@ async function startIn(data: TemporaryData, mainFolder: string, view: Watched<Pr
         createFaultInjector,
       },
     )
-    const close = async () => {
+    const stop = async () => {
       stopWatching.abort()
       await cluster.close()
       data.remove()
     }
     await cluster.host.start().catch(async (error: unknown) => {
-      await close()
+      await stop()
       throw error
     })
     void mirrorBrokerStates(cluster.host, view, stopWatching.signal)
     // Cleans up the temporary directories that earlier processes have left behind.
     void removeOrphanedData()
-    return { cluster, end: close }
+    return { cluster, stop }
   } finally {
     // Terminates only the prepared threads that no broker is using.
     threads.discard()

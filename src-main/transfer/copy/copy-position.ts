@@ -15,31 +15,36 @@ import type { Round } from './copy-source.ts'
 import type { CopyContext } from './copy-context.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 
-/** Moves records from `sending` to `arrived`, given the total number of copied records that each target partition contains. */
+/**
+ * Moves records from `sending` to `arrived`. `counts` has the total number of copied records that each target partition contains.
+ * Example: `written` says 100, and the count is 102. The first two in-flight records for that target partition have then arrived.
+ */
 export function withArrivedRecords(position: CopyPosition, counts: ReadonlyMap<number, number>): CopyPosition {
   const { partitions } = position.written
-  const newRecordsByTarget = new Map(
+  // For each target partition, the number of records beyond `written` that have not been matched with an in-flight record yet.
+  const unmatchedCounts = new Map(
     partitions.map(({ partition, records }) => [partition, (counts.get(partition) ?? records) - records]),
   )
   const arrived = [...position.arrived]
-  const inFlight = [] as CopyPosition['sending']
-  for (const [partition, offset, target] of position.sending) {
-    const unmatchedCount = newRecordsByTarget.get(target) ?? 0
-    if (unmatchedCount === 0) inFlight.push([partition, offset, target])
-    else arrived.push([partition, offset])
-    newRecordsByTarget.set(target, Math.max(0, unmatchedCount - 1))
+  const stillSending = [] as CopyPosition['sending']
+  for (const [sourcePartition, sourceOffset, targetPartition] of position.sending) {
+    const unmatchedCount = unmatchedCounts.get(targetPartition) ?? 0
+    if (unmatchedCount === 0) stillSending.push([sourcePartition, sourceOffset, targetPartition])
+    else arrived.push([sourcePartition, sourceOffset])
+    unmatchedCounts.set(targetPartition, Math.max(0, unmatchedCount - 1))
   }
   // A target partition with more new records than were in flight shows that the position is outdated.
-  const [targetWithSurplus] = [...newRecordsByTarget].find(([, unmatchedCount]) => unmatchedCount > 0) ?? []
-  if (targetWithSurplus !== undefined) throw unknownOutcome(targetWithSurplus, 'the copy continued past this position')
+  for (const [targetPartition, unmatchedCount] of unmatchedCounts)
+    if (unmatchedCount > 0) throw unknownOutcome(targetPartition, 'the copy continued past this position')
   const updatedPartitions = partitions.map(it => ({ ...it, records: counts.get(it.partition) ?? it.records }))
-  return { ...position, arrived, sending: inFlight, written: { ...position.written, partitions: updatedPartitions } }
+  return { ...position, arrived, sending: stillSending, written: { ...position.written, partitions: updatedPartitions } }
 }
 
 /** Checks in the target which of the in-flight records were written. Throws REFUSED if that can't be determined. */
 export async function resolveInFlight(context: CopyContext, position: CopyPosition): Promise<CopyPosition> {
   const { target, request, signal } = context
   const targetsInFlight = new Set(position.sending.map(([, , partition]) => partition))
+  // This requests the producer's last sequence number from each leader, which shows how many records it has written.
   const counts = await countWrittenRecords({
     client: target.client,
     topic: request.to.topic,
@@ -49,7 +54,8 @@ export async function resolveInFlight(context: CopyContext, position: CopyPositi
     lastInLog: partition => findLastSequenceInLog(context, position, partition),
   })
   const { written, ...settled } = withArrivedRecords(position, counts)
-  // All counts are exact now, so `unsureAfter` is cleared. Records that are still in `sending` were never written, and will be reread.
+  // Records that are still in `sending` were never written. They will be read from the source again.
+  // `unsureAfter` is set for a partition that may have more records than its count says. All counts are exact now, so it is cleared.
   return {
     ...settled,
     sending: [],
@@ -99,23 +105,26 @@ export function withLastRead(position: CopyPosition, round: Pick<Round, 'lastRea
 
 /**
  * Returns the position after a round was written. `round.ranges` is what remains to be read, and `round.expired` counts the offsets that
- * were deleted before they could be read. `duplicates` counts the round's records that an earlier run had already copied.
+ * were deleted before they could be read. `leftOut` counts the records that could not be copied, such as damaged ones.
+ * `alreadyArrivedCount` counts the round's records that were not sent again, because they are in `arrived`.
  */
 export function advancePosition(
   before: CopyPosition,
   round: Pick<Round, 'ranges' | 'expired'>,
   leftOut: CopyPosition['leftOut'],
-  duplicates: number,
+  alreadyArrivedCount: number,
 ): CopyPosition {
   // The order is reversed, so that the first range of each partition wins.
   const firstUnreadOffsets = new Map(round.ranges.toReversed().map(it => [it.partition, it.fromOffset]))
+  // `arrived` keeps only the records that are still to be read. A partition without a remaining range has been read completely.
   const arrived = before.arrived.filter(
     ([partition, offset]) => offset >= (firstUnreadOffsets.get(partition) ?? Number.POSITIVE_INFINITY),
   )
-  // Of the `arrived` records that the round has passed, those that it did not read again have expired at the source. They were copied
-  // before that, so they don't count as lost.
-  const copiedBeforeExpiry = before.arrived.length - arrived.length - duplicates
-  const expired = before.expired + Math.max(0, round.expired - copiedBeforeExpiry)
+  // The round has moved past the other records in `arrived`. It has either read such a record again, or found it deleted at the source.
+  // A deleted one is counted in `round.expired`, but it is not lost, because an earlier run has copied it.
+  const passedArrivedCount = before.arrived.length - arrived.length
+  const copiedBeforeExpiryCount = passedArrivedCount - alreadyArrivedCount
+  const expired = before.expired + Math.max(0, round.expired - copiedBeforeExpiryCount)
   return { ...before, ranges: [...round.ranges], arrived, leftOut: sumLeftOut(before.leftOut, leftOut), expired }
 }
 

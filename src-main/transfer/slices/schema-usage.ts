@@ -34,7 +34,7 @@ export class SchemaUsage {
   /** Whether the registry is Apicurio's, whose global ids may take 8 bytes. */
   readonly #hasGlobalIds: boolean
   readonly #usedSchemas = new Map<SchemaKey, UsedSchema>()
-  /** Caches the schema of the previous record. */
+  /** The id and the schema of the previous record. While the id stays the same, the prefix need not be parsed again. */
   #previous: { readonly id: number; readonly usedSchema: UsedSchema } | undefined
 
   constructor(topic: string, part: 'key' | 'value', hasGlobalIds: boolean) {
@@ -92,21 +92,31 @@ export class SchemaUsage {
     return this.#usedSchemas.get(framing.schema)
   }
 
-  /** Drops the ids that are really the first bytes of numbers. `isMissing` says whether the registry has no schema for an id. */
+  /**
+   * Drops the ids that are really the first bytes of numbers. `lookUp` returns a schema that was fetched. If it returns none, `isMissing`
+   * says whether the registry has no such schema, or the request has merely failed.
+   */
   dropFalseIds(lookUp: SchemaLookUp, isMissing: (key: SchemaKey) => boolean): void {
     const doubtfulSchemas = [...this.#usedSchemas].filter(([, usedSchema]) => !usedSchema.isKnownToBeReal)
-    const wrapInRecord = (bytes: Uint8Array) => ({ key: null, value: null, headers: [], [this.#part]: bytes })
-    // The finder tells real ids from coincidences. It has to observe all samples before it can judge any.
+    // The finder tells real ids from coincidences, mainly by whether the schema can decode the bytes. It also compares the samples with
+    // each other, so it has to observe all of them before it can judge any.
     const finder = new SchemaIdFinder(this.#topic, lookUp)
-    for (const [, { samples }] of doubtfulSchemas) for (const bytes of samples) finder.observe(wrapInRecord(bytes))
-    const hasRealId = (bytes: Uint8Array) => finder.find(wrapInRecord(bytes)).length > 0
-    for (const [key, { framing, samples }] of doubtfulSchemas) {
+    for (const [, { samples }] of doubtfulSchemas) for (const sample of samples) finder.observe(this.#toRecord(sample))
+
+    const shouldKeep = (key: SchemaKey, { framing, samples }: UsedSchema): boolean => {
       const schema = lookUp(framing)
-      // If the request for the schema has merely failed, the id stays, so that the failure is reported.
-      const isFalseId =
-        schema === undefined ? isMissing(key) : !hasTopicSubject(schema, this.#topic, this.#part) && !samples.some(hasRealId)
-      if (isFalseId) this.#usedSchemas.delete(key)
+      // If the request has failed, the id stays, so that the failure is reported.
+      if (schema === undefined) return !isMissing(key)
+      // A schema that is registered under the topic's own subject, such as `orders-key`, needs no further proof.
+      if (hasTopicSubject(schema, this.#topic, this.#part)) return true
+      return samples.some(sample => finder.find(this.#toRecord(sample)).length > 0)
     }
+    for (const [key, usedSchema] of doubtfulSchemas) if (!shouldKeep(key, usedSchema)) this.#usedSchemas.delete(key)
+  }
+
+  /** The finder takes whole records, so this makes one that has only the sampled key or value. */
+  #toRecord(sample: Uint8Array) {
+    return this.#part === 'key' ? { key: sample, value: null, headers: [] } : { key: null, value: sample, headers: [] }
   }
 }
 
@@ -132,7 +142,7 @@ export function collectSchemaIds(batch: Uint8Array, [keys, values]: KeyAndValueU
   }
 }
 
-/** Searching a whole batch is much faster than decoding the headers of each record. */
+/** Whether any record may have Confluent's or Apicurio's schema header. Searching the batch is much faster than decoding all headers. */
 function hasSchemaHeaderName({ buffer, byteOffset, length }: Uint8Array): boolean {
   const bytes = Buffer.from(buffer, byteOffset, length)
   return bytes.includes('_schema_id') || bytes.includes('apicurio.')

@@ -39,7 +39,12 @@ interface GroupHeadProps {
   readonly isShareGroup?: boolean
 }
 
-/** Shows a group's diagnosis, the suggested fix, and links to the records that the group is stuck at. */
+/**
+ * Shows a group's diagnosis and the suggested fix. It links to records in one of three ways:
+ * - A consumer group that is stuck gets a row of buttons below the headline, one for each record that it is stuck at.
+ * - A share group that is stuck gets a single button in the headline, for the first such record.
+ * - A group that is unhealthy, but not stuck at any record, gets a button in the headline for `nextRecord`.
+ */
 export function GroupHead({
   connection,
   group,
@@ -51,15 +56,16 @@ export function GroupHead({
 }: GroupHeadProps) {
   const stuckRecords = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
   const needsAttention = verdict.tone !== 'good' && verdict.tone !== 'muted'
-  const fallbackRecord = needsAttention && stuckRecords.length === 0 ? nextRecord : undefined
-  const stoppedAtText = isStopped && fallbackRecord !== undefined ? describeStoppedAt(fallbackRecord) : ''
+  const linkedNextRecord = needsAttention && stuckRecords.length === 0 ? nextRecord : undefined
+  const stoppedAtText = isStopped && linkedNextRecord !== undefined ? describeStoppedAt(linkedNextRecord) : ''
   const shareGroupStuckRecord = isShareGroup ? stuckRecords[0] : undefined
   const otherFindings = findings.slice(1)
+  // A poison record is one that the group cannot process. Only with this finding do the buttons to skip or replay it appear.
   const poisonFinding = findings.find(it => it.id === 'poison-record')
   return (
     <>
       <PageHead tone={verdict.tone} main={verdict.main} {...arrangeDetails(verdict, stoppedAtText)}>
-        <MainAction connection={connection} finding={verdict.finding} nextRecord={fallbackRecord} />
+        <MainAction connection={connection} finding={verdict.finding} nextRecord={linkedNextRecord} />
         {shareGroupStuckRecord !== undefined && (
           <Button
             tone="primary"

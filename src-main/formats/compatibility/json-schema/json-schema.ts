@@ -15,6 +15,7 @@ export interface JsonSchema {
 
 /** What the `$ref` of a node is relative to. */
 interface Scope {
+  /** The document that contains the node. A pointer such as `#/$defs/address` starts here. */
   readonly root: JsonNode
   /** The base URI; absolute if the schema has an id. */
   readonly base: string
@@ -32,6 +33,7 @@ export function readJsonSchema(
 ): JsonSchema {
   const scopes = new WeakMap<object, Scope>()
   const nodesByUri = new Map<string, JsonNode>()
+  /** Records the scope of a value and of everything in it, and adds the nodes that have an id or an anchor to `nodesByUri`. */
   const indexNode = (value: unknown, scope: Scope, depth: number): void => {
     if (typeof value !== 'object' || value === null) return
     if (depth > depthMax) throw new Error(`it is nested more than ${depthMax} levels deep`)
@@ -52,6 +54,7 @@ export function readJsonSchema(
       const ref = String(from['$ref'] ?? from['$dynamicRef'] ?? from['$recursiveRef'])
       const found = findTarget(ref, scopes.get(from) ?? { root, base: '' }, nodesByUri)
       if (found !== undefined) return found
+      // A meta-schema is not loaded. It is treated as the schema `true`, which allows everything.
       if (metaSchemaUri.test(ref)) return true
       throw new Error(`it refers to ${JSON.stringify(ref)}, which neither it nor its references define`)
     },
@@ -66,19 +69,31 @@ function requireSchema(value: unknown, what: string): JsonNode {
 }
 
 /** Adds the node to `nodesByUri` under its id and its anchor, if it has any, and returns the scope that applies within it. */
-function registerNode(node: JsonMembers, { root, base }: Scope, nodesByUri: Map<string, JsonNode>): Scope {
-  const id = typeof node['$id'] === 'string' ? node['$id'] : typeof node['id'] === 'string' ? node['id'] : undefined
-  const uri = id === undefined ? base : resolveUri(id, base)
+function registerNode(node: JsonMembers, parentScope: Scope, nodesByUri: Map<string, JsonNode>): Scope {
+  const id = readId(node)
+  const uri = id === undefined ? parentScope.base : resolveUri(id, parentScope.base)
   if (id !== undefined) nodesByUri.set(stripEmptyFragment(uri), node)
+  const documentUri = uri.split('#', 1)[0] as string
   const anchor = node['$anchor'] ?? node['$dynamicAnchor']
-  if (typeof anchor === 'string') nodesByUri.set(`${uri.split('#', 1)[0]}#${anchor}`, node)
-  // An id starts a new document, unless it is only a fragment.
-  return { root: id === undefined || id.startsWith('#') ? root : node, base: uri.split('#', 1)[0] as string }
+  if (typeof anchor === 'string') nodesByUri.set(`${documentUri}#${anchor}`, node)
+  // An id starts a new document, unless it is only a fragment, such as `#address`.
+  const startsDocument = id !== undefined && !id.startsWith('#')
+  return { root: startsDocument ? node : parentScope.root, base: documentUri }
 }
 
+/** Up to draft 4, the keyword `$id` was called `id`. */
+function readId(node: JsonMembers): string | undefined {
+  if (typeof node['$id'] === 'string') return node['$id']
+  return typeof node['id'] === 'string' ? node['id'] : undefined
+}
+
+/** `customer.json#` and `customer.json` name the same schema. */
 const stripEmptyFragment = (uri: string): string => uri.replace(/#$/, '')
 
-/** Names need not be URLs: `customer.json` is valid. */
+/**
+ * Resolves a relative reference. The base need not be a URL: a schema may be named `customer.json`, or have no name. `URL` then throws,
+ * and only a fragment is resolved: `#address` becomes `customer.json#address`.
+ */
 function resolveUri(ref: string, base: string): string {
   try {
     return new URL(ref, base).href
@@ -87,15 +102,24 @@ function resolveUri(ref: string, base: string): string {
   }
 }
 
+/**
+ * Finds the target of a `$ref`. Each name is first looked up as it is written, because the registry's references are indexed by their plain
+ * names, and then relative to the base URI.
+ */
 function findTarget(ref: string, scope: Scope, nodesByUri: ReadonlyMap<string, JsonNode>): JsonNode | undefined {
-  const exact = nodesByUri.get(stripEmptyFragment(ref)) ?? nodesByUri.get(stripEmptyFragment(resolveUri(ref, scope.base)))
-  if (exact !== undefined) return exact
-  const [document = '', fragment = ''] = ref.split('#', 2)
-  const root = document === '' ? scope.root : (nodesByUri.get(document) ?? nodesByUri.get(resolveUri(document, scope.base)))
-  if (root === undefined || (fragment !== '' && !fragment.startsWith('/'))) return undefined
-  return followPointer(root, fragment)
+  // The whole `$ref` may name an id, an anchor or a reference.
+  const namedNode = nodesByUri.get(stripEmptyFragment(ref)) ?? nodesByUri.get(stripEmptyFragment(resolveUri(ref, scope.base)))
+  if (namedNode !== undefined) return namedNode
+
+  // Otherwise it is a document and a JSON Pointer, as in `customer.json#/$defs/address`. No document means the current one.
+  const [documentName = '', fragment = ''] = ref.split('#', 2)
+  const document =
+    documentName === '' ? scope.root : (nodesByUri.get(documentName) ?? nodesByUri.get(resolveUri(documentName, scope.base)))
+  const isPointer = fragment === '' || fragment.startsWith('/')
+  return document !== undefined && isPointer ? followPointer(document, fragment) : undefined
 }
 
+/** Follows a JSON Pointer (RFC 6901). In its names, `~1` stands for `/`, and `~0` for `~`. */
 function followPointer(root: JsonNode, pointer: string): JsonNode | undefined {
   let current: unknown = root
   for (const part of pointer.split('/').slice(1)) {
@@ -106,6 +130,7 @@ function followPointer(root: JsonNode, pointer: string): JsonNode | undefined {
   return typeof current === 'boolean' || isObject(current) ? current : undefined
 }
 
+// The value of a keyword in these three lists is one schema, a list of schemas, or a map from names to schemas.
 const subschemaKeywords = ['not', 'additionalProperties', 'additionalItems', 'contains', 'propertyNames', 'if', 'then', 'else']
 const listKeywords = ['allOf', 'anyOf', 'oneOf', 'prefixItems']
 /** `definitions` and `$defs` are not listed, because a definition is only checked when it is referenced. */
@@ -117,6 +142,7 @@ const countKeywords = ['minLength', 'maxLength', 'minItems', 'maxItems', 'minPro
 class SchemaValidator {
   readonly #schema: JsonSchema
   readonly #isNew: boolean
+  /** Each node is checked only once, because references may form a cycle. */
   readonly #checked = new Set<JsonNode>()
 
   constructor(schema: JsonSchema, isNew: boolean) {
@@ -134,6 +160,7 @@ class SchemaValidator {
     for (const name of subschemaKeywords) if (node[name] !== undefined) checkSubschema(node[name], name)
     for (const name of listKeywords)
       if (node[name] !== undefined) requireList(node[name], name).forEach(it => checkSubschema(it, name))
+    // `items` is either one schema or a list of them.
     if (node['items'] !== undefined) [node['items']].flat().forEach(it => checkSubschema(it, 'items'))
     for (const name of mapKeywords) {
       const subschemas = node[name]
@@ -145,10 +172,13 @@ class SchemaValidator {
 }
 
 function checkKeywords(node: JsonMembers): void {
-  for (const type of node['type'] === undefined ? [] : [node['type']].flat())
+  // `type` is either one name or a list of them.
+  const types = node['type'] === undefined ? [] : [node['type']].flat()
+  for (const type of types)
     if (!typeNames.has(type as string)) throw new Error(`${JSON.stringify(type)} is not a type of JSON Schema`)
   for (const name of countKeywords)
     if (node[name] !== undefined && !Number.isInteger(node[name])) throw new Error(`"${name}" must be a whole number`)
+  // In draft 3, `required` was a boolean. That passes here, but `checkNewKeywords` rejects it in a new schema.
   if (node['required'] !== undefined && typeof node['required'] !== 'boolean') requireList(node['required'], 'required')
   if (node['enum'] !== undefined) requireList(node['enum'], 'enum')
 }

@@ -1,5 +1,8 @@
 // An interactive experiment that runs on real local brokers. The user predicts the outcome (`choices`), and `run` is then called with the
 // `settings` of one variant. Each `stage.report` adds a step to the animation, optionally with a picture of the replicas' logs.
+//
+// The leader has to die while it has the only copy of order 2. The followers are therefore slowed down: they fetch at once only when a
+// large record is waiting, and otherwise after 10 seconds. Orders 1 and 3 are large, and order 2 is small.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { ExperimentStep, Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
@@ -59,52 +62,54 @@ export const dyingLeader = experiment({
     await slowDownFollowers(stage)
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 3 }])
     const { leader, replicas } = await partitionState(stage, topic)
-    const { picture: readPicture, reaches: waitForOrder2, sent: describeSend } = observeReplicas(stage, replicas)
+    const followers = replicas.filter(id => id !== leader)
+    const { readPicture, waitForOrder2, describeSend } = observeReplicas(stage, replicas)
     const acknowledged: string[] = []
-    // The slowed followers replicate a large record immediately, but a small one only after 10 seconds.
-    const sendLarge = async (key: string) => {
+    const sendLargeOrder = async (key: string) => {
       await stage.producer({ 'linger.ms': 0 }).send({ topic, key, value: largeValue })
       acknowledged.push(key)
     }
-    const reportAcknowledged = (brokerId: number) =>
+    const reportSend = (send: SendStep) => stage.report(describeSend(send), () => readPicture(send.to))
+    const reportOrder2Acknowledged = (brokerId: number) =>
       stage.report({ actor: brokerName(brokerId), to: 'Producer', text: 'Order 2 is acknowledged', tone: 'good' })
 
-    await sendLarge('Order 1')
-    const followers = replicas.filter(id => id !== leader)
-    await stage.report(describeSend('Order 1 is stored and replicated', '1', leader, followers), () => readPicture(leader))
+    // Order 1 reaches all replicas.
+    await sendLargeOrder('Order 1')
+    await reportSend({ text: 'Order 1 is stored and replicated', order: 1, to: leader, followers })
 
+    // Order 2 reaches only the leader. Its send is not awaited yet, because with acks=all it ends only after the leader has died.
     const sendingOrder2 = stage
       .producer({ 'linger.ms': 0, acks, 'enable.idempotence': acks === 'all' })
       .send({ topic, key: 'Order 2', value: '' })
       .then(() => acknowledged.push('Order 2'))
     await waitForOrder2(leader, 'order 2 on the leader')
-    await stage.report(describeSend('Order 2 reaches the leader', '2', leader), () => readPicture(leader))
-    if (acks === 1) await sendingOrder2.then(() => reportAcknowledged(leader))
+    await reportSend({ text: 'Order 2 reaches the leader', order: 2, to: leader })
+    if (acks === 1) await sendingOrder2.then(() => reportOrder2Acknowledged(leader))
 
+    // The leader dies, and a follower without order 2 takes over.
     await killBroker(stage, leader, `Broker ${leader} dies`)
-    const successor = await waitFor(stage, 'a new leader', async () => {
-      const state = await partitionState(stage, topic)
-      return state.leader === leader || state.leader < 0 ? undefined : state.leader
-    })
-    const remainingFollowers = followers.filter(id => id !== successor)
-    await stage.report({ actor: brokerName(successor), text: `Broker ${successor} takes over` }, () => readPicture(successor))
-    // Followers copy the small order 2 promptly only when the large order 3 follows it, so order 2 has to be on the leader first.
-    if (acks === 'all') {
-      await waitForOrder2(successor, 'order 2 on the new leader')
-      await stage.report(describeSend('Order 2 is sent again', '2', successor), () => readPicture(successor))
+    const newLeader = await waitForNewLeader(stage, leader)
+    const remainingFollowers = followers.filter(id => id !== newLeader)
+    await stage.report({ actor: brokerName(newLeader), text: `Broker ${newLeader} takes over` }, () => readPicture(newLeader))
+
+    // With acks=all, the producer has had no acknowledgement, so it retries by itself. The retry has to arrive before order 3.
+    const isOrder2Retried = acks === 'all'
+    if (isOrder2Retried) {
+      await waitForOrder2(newLeader, 'order 2 on the new leader')
+      await reportSend({ text: 'Order 2 is sent again', order: 2, to: newLeader })
     }
-    const sendingOrder3 = sendLarge('Order 3')
+
+    // The large order 3 makes the followers fetch. That also replicates a retried order 2, which is then acknowledged at last.
+    const sendingOrder3 = sendLargeOrder('Order 3')
     const reportingOrder2 = sendingOrder2.then(() => {
-      if (acks !== 'all') return
-      for (const id of remainingFollowers)
-        stage.report({ ...describeSend('Order 2 is replicated', '2', id), actor: brokerName(successor) })
-      reportAcknowledged(successor)
+      if (!isOrder2Retried) return
+      for (const follower of remainingFollowers)
+        stage.report({ ...describeSend({ text: 'Order 2 is replicated', order: 2, to: follower }), actor: brokerName(newLeader) })
+      reportOrder2Acknowledged(newLeader)
     })
     await Promise.all([reportingOrder2, sendingOrder3])
     const stored = (await storedRecords(stage, topic)).map(record => record.key)
-    await stage.report(describeSend('Order 3 is stored and replicated', '3', successor, remainingFollowers), () =>
-      readPicture(successor),
-    )
+    await reportSend({ text: 'Order 3 is stored and replicated', order: 3, to: newLeader, followers: remainingFollowers })
     return { acknowledged, stored }
   },
 
@@ -115,21 +120,43 @@ export const dyingLeader = experiment({
   },
 })
 
+/** `waitFor` polls until its callback returns something other than undefined. */
+function waitForNewLeader(stage: Stage, deadLeader: number): Promise<number> {
+  return waitFor(stage, 'a new leader', async () => {
+    const { leader } = await partitionState(stage, topic)
+    const hasNewLeader = leader >= 0 && leader !== deadLeader
+    return hasNewLeader ? leader : undefined
+  })
+}
+
+/** A step of the animation in which the producer sends an order to a broker. */
+interface SendStep {
+  readonly text: string
+  /** The order's number. */
+  readonly order: number
+  /** The id of the broker that receives the order. */
+  readonly to: number
+  /** The brokers that replicate the order in the same step. */
+  readonly followers?: readonly number[]
+}
+
+/** Orders 1 and 2 have the offsets 0 and 1. */
+const logEndAfterOrder2 = 2
+
 /** Reads what each replica of the partition actually contains. */
 function observeReplicas(stage: Stage, replicas: readonly number[]) {
   const readLogEnd = replicaEnds(stage, topic)
   return {
-    /** Waits until a broker has the second order. */
-    reaches: (brokerId: number, what: string) =>
-      waitFor(stage, what, async () => ((await readLogEnd(brokerId)) === 2 ? true : undefined)),
-    /** Builds the step for an order that goes from the producer to a broker, and on to its followers. `record` is the order's number. */
-    sent(text: string, record: string, to: number, followers: readonly number[] = []): ExperimentStep {
+    /** Waits until a broker has order 2. `what` describes the wait in the error after a timeout. */
+    waitForOrder2: (brokerId: number, what: string) =>
+      waitFor(stage, what, async () => ((await readLogEnd(brokerId)) === logEndAfterOrder2 ? true : undefined)),
+    describeSend({ text, order, to, followers = [] }: SendStep): ExperimentStep {
       // A tile is one stored record in the picture of a log.
-      const position = replicaTiles(stage, topic, to).find(tile => tile.text === `Order ${record}`)?.record
-      const stored = { actors: [to, ...followers].map(brokerName), record, position }
+      const position = replicaTiles(stage, topic, to).find(tile => tile.text === `Order ${order}`)?.record
+      const stored = { actors: [to, ...followers].map(brokerName), record: String(order), position }
       return { actor: 'Producer', to: brokerName(to), text, stored }
     },
-    picture: async (leaderId: number): Promise<Picture> =>
+    readPicture: async (leaderId: number): Promise<Picture> =>
       replicas
         .toSorted((a, b) => a - b)
         .map(id => ({

@@ -17,7 +17,7 @@ const backlogMs = 10_000
 /** Rates need commits over at least this time. A topic without a new record for this long has a produce rate of 0. */
 const rateWindowMs = 10_000
 
-/** For a partition that already had lag in the first sample: fills in since when its records have waited, and its last commit. */
+/** Fills in what has happened before the first sample, for a partition that already had lag in that sample. */
 export function withEarlierProgress(
   progress: Readonly<PartitionProgress>,
   partition: GroupPartition,
@@ -27,19 +27,27 @@ export function withEarlierProgress(
   const { lagMs: oldestRecordAgeMs } = partition
   if (oldestRecordAgeMs === null || progress.waitingSinceMs === null) return progress
   const produced = countProduced(partition, activity)
-  const oldestRecordMs = clampToObserved(asOfMs - oldestRecordAgeMs, produced, activity)
+  // Since when the oldest unconsumed record has been in the partition, and since when the group has been at its committed offset.
+  const recordSinceMs = clampToObserved(asOfMs - oldestRecordAgeMs, produced, activity)
   const { atOffsetSinceMs, lastCommitMs } = findOffsetHistory(summary.group, partition, activity)
-  // A commit is due once the group has arrived at its current offset and a record is waiting there.
-  const commitDueSinceMs = Math.max(oldestRecordMs, atOffsetSinceMs)
-  const hasCommitLeftBacklog = lastCommitMs !== null && lastCommitMs - oldestRecordMs >= backlogMs
-  const wasProducedToLongAfterCommit = produced.lastMs > atOffsetSinceMs + backlogMs
+
+  // A commit has been due since both were true: the group was at this offset, and a record was waiting there.
+  const commitDueSinceMs = Math.max(recordSinceMs, atOffsetSinceMs)
+  const waitingSinceMs = Math.min(progress.waitingSinceMs, commitDueSinceMs)
+
+  // `producedMs` is when the end offset last grew. If no sample has shown that, it is the time of the last observed produce, but only if
+  // producing has continued well after the group got to its offset.
+  const hasProducingContinued = produced.lastMs > atOffsetSinceMs + backlogMs
+  const producedMs = progress.producedMs ?? (hasProducingContinued ? produced.lastMs : null)
+
+  // The group has a backlog if its last commit did not cover a record that had long been there.
+  const hasCommitLeftBacklog = lastCommitMs !== null && lastCommitMs - recordSinceMs >= backlogMs
   return {
     ...progress,
-    waitingSinceMs: Math.min(progress.waitingSinceMs, commitDueSinceMs),
+    waitingSinceMs,
     lastCommitMs,
-    // When the end offset last grew.
-    producedMs: progress.producedMs ?? (wasProducedToLongAfterCommit ? produced.lastMs : null),
-    backlogSinceMs: hasCommitLeftBacklog ? oldestRecordMs : null,
+    producedMs,
+    backlogSinceMs: hasCommitLeftBacklog ? recordSinceMs : null,
     lastBacklogCommitMs: hasCommitLeftBacklog ? lastCommitMs : null,
   }
 }
@@ -86,6 +94,7 @@ export function computeAverageRates(
   activity: ClientActivity,
 ): { readonly consumed: number; readonly produced: number } | undefined {
   const offsets = rowsOfGroup(activity.offsets, summary.group)
+  // A record counts as consumed when a commit covers it, so `firstMs` and `lastMs` are the times of commits.
   const consumed = sumCounts(offsets, it => it.counts.records)
   const topics = [...new Set(offsets.map(it => it.topic))]
   const producedRows = topics.flatMap(topic => rowsOfTopic(activity.produced, topic))
@@ -129,7 +138,7 @@ function indexTopicCommits(rows: Offsets) {
   const partitions = rows.flatMap(it => it.partitions)
   return {
     byPartition: groupedBy(partitions, it => it.partition),
-    /** When a commit last advanced an offset of the topic. */
+    /** When a commit last advanced an offset of the topic. `steps` counts such commits. */
     lastAdvanceMs: rows.reduce((last, it) => Math.max(last, it.counts.steps.lastMs), 0),
   }
 }

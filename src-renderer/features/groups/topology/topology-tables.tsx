@@ -95,27 +95,39 @@ interface TaskTableProps {
   readonly selected: string | undefined
 }
 
+/** Returns a function that computes a task's lag. Task 1_3 consumes partition 3 of each source topic of subtopology 1. */
+function createTaskLagLookup(topology: StreamsTopology, partitions: GroupDetail['partitions']): (task: StreamsTask) => Lag {
+  const sourceTopicsBySubtopology = new Map(topology.subtopologies.map(it => [it.id, it.sources]))
+  const lagsByPartitionName = new Map(partitions.map(it => [partitionName(it), toPartitionLag(it)]))
+  // Every topic has a partition 0.
+  const isTopicInGroup = (topic: string) => lagsByPartitionName.has(partitionName({ topic, partition: 0 }))
+  return ({ subtopology, partition }) => {
+    const lags: Lag[] = []
+    for (const topic of sourceTopicsBySubtopology.get(subtopology) ?? []) {
+      const lag = lagsByPartitionName.get(partitionName({ topic, partition }))
+      // A subtopology may merge topics with different partition counts. A topic that is too small for this task adds no lag. The lag
+      // is only unknown if the group doesn't list the topic at all.
+      if (lag !== undefined) lags.push(lag)
+      else if (!isTopicInGroup(topic)) lags.push(unknownLag)
+    }
+    return sumLags(lags)
+  }
+}
+
+/** Returns the rows sorted by member, role and task id. */
 function buildTaskRows({ topology, detail: { members, partitions }, selected }: TaskTableProps): TaskRow[] {
-  const sources = new Map(topology.subtopologies.map(it => [it.id, it.sources]))
-  const lags = new Map(partitions.map(it => [partitionName(it), toPartitionLag(it)]))
-  const names = new Map(members.map(it => [it.memberId, shortenName(memberName(members, it.memberId))]))
-  const isTopicListed = (topic: string) => lags.has(partitionName({ topic, partition: 0 }))
-  // If a subtopology merges topics with different partition counts, a task's partition may not exist in each of them. Such a topic
-  // adds no lag (the empty list). A topic that the group does not list at all has an unknown lag.
-  const findLag = (topic: string, partition: number) =>
-    lags.get(partitionName({ topic, partition })) ?? (isTopicListed(topic) ? [] : unknownLag)
+  const computeLag = createTaskLagLookup(topology, partitions)
+  const memberNames = new Map(members.map(it => [it.memberId, shortenName(memberName(members, it.memberId))]))
+  const toSortKey = ({ member, role, id }: TaskRow) => `${member} ${role} ${id}`
   return topology.tasks
     .filter(it => selected === undefined || it.subtopology === selected)
     .map(task => ({
       ...task,
       id: `${task.subtopology}_${task.partition}`,
-      member: names.get(task.memberId) ?? task.memberId,
-      lag:
-        task.role === 'active'
-          ? sumLags(sources.get(task.subtopology)?.flatMap(topic => findLag(topic, task.partition)) ?? [])
-          : undefined,
+      member: memberNames.get(task.memberId) ?? task.memberId,
+      lag: task.role === 'active' ? computeLag(task) : undefined,
     }))
-    .sort((one, other) => compareIds(`${one.member} ${one.role} ${one.id}`, `${other.member} ${other.role} ${other.id}`))
+    .sort((one, other) => compareIds(toSortKey(one), toSortKey(other)))
 }
 
 export const TaskTable = (props: TaskTableProps) => (
