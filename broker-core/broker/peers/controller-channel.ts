@@ -38,8 +38,8 @@ export const controllerChannel = (options: ControllerChannelOptions): Controller
 class Channel implements ControllerChannel {
   readonly #options: ControllerChannelOptions
   #currentLink: Link | undefined
-  /** Counts failures, so that the next attempt tries another address of the leader. */
-  #failures = 0
+  /** The leader may have several addresses, some of them outdated. This count selects one, so each failure moves on to the next. */
+  #addressFailures = 0
   #isClosed = false
 
   constructor(options: ControllerChannelOptions) {
@@ -51,9 +51,11 @@ class Channel implements ControllerChannel {
     const deadlineMs = clock.monotonicMs() + (call.timeoutMs ?? defaultTimeoutMs)
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(pauseMs * 2, pauseMaxMs)) {
       if (this.#isClosed) throw new ControllerUnavailable(`${api.name}: the channel is closed`)
-      const result = await this.#trySend(api, request, call, Math.max(1, deadlineMs - clock.monotonicMs()))
-      if (typeof result !== 'string') return result
-      if (clock.monotonicMs() + pauseMs >= deadlineMs) throw new ControllerUnavailable(`${api.name}: ${result}`)
+      const leftMs = Math.max(1, deadlineMs - clock.monotonicMs())
+      const responseOrReason = await this.#trySend(api, request, call, leftMs)
+      if (typeof responseOrReason !== 'string') return responseOrReason
+      const isTimeUp = clock.monotonicMs() + pauseMs >= deadlineMs
+      if (isTimeUp) throw new ControllerUnavailable(`${api.name}: ${responseOrReason}`)
       await this.#pause(pauseMs)
     }
   }
@@ -63,7 +65,12 @@ class Channel implements ControllerChannel {
     this.#closeLink()
   }
 
-  /** Makes one attempt. Returns the response, or a string with the reason why the request has to be retried. */
+  /**
+   * Makes one attempt, which ends in one of three ways:
+   * - It returns the active controller's response.
+   * - It returns a string, which says why this attempt has failed. The caller retries.
+   * - It throws, because a retry cannot help.
+   */
   async #trySend<A extends Api>(
     api: A,
     request: RequestOf<A>,
@@ -78,15 +85,18 @@ class Channel implements ControllerChannel {
       const version = connection.negotiatedVersion(api, call.version)
       if (version === undefined) return this.#handleUnsupportedApi(api, link)
       const pendingResponse: Promise<ResponseOf<A>> = connection.call(api, version, request, { timeoutMs: leftMs })
+      // The result is undefined if the leader changes before it has responded.
       const response = await Promise.race([pendingResponse, this.#waitForLeaderChange(leaderId, pendingResponse)])
       if (response === undefined) return `node ${leaderId} leads no more`
       const isMisdirected = call.isMisdirected ?? isNotController
       if (!isMisdirected(response)) return response
+      // The response says NOT_CONTROLLER. An outdated address may have led to another node, so try the next one, if there is one.
       if (this.#hasSeveralEndpoints(leaderId)) this.#switchEndpoint(link)
       return `node ${leaderId} is not the active controller`
     } catch (error) {
       // A request that no controller serves, or that cannot be encoded, will not succeed later.
       if (error instanceof ControllerUnavailable || error instanceof WireFormatError) throw error
+      // Any other error, such as a broken connection, is worth a retry.
       return error instanceof Error ? error.message : String(error)
     }
   }
@@ -97,24 +107,29 @@ class Channel implements ControllerChannel {
     const current = this.#currentLink
     // The connection is reused only while its address is still one of the leader's. An outdated address may lead to another node.
     if (current?.leaderId === leaderId && endpoints.some(endpoint => isSameEndpoint(endpoint, current.endpoint))) return current
-    const endpoint = endpoints[this.#failures % Math.max(1, endpoints.length)]
+    const endpoint = endpoints[this.#addressFailures % Math.max(1, endpoints.length)]
     if (endpoint === undefined) throw new ControllerUnavailable(`no endpoint of node ${leaderId}`)
     this.#closeLink()
     const clientId = `broker-${nodeId}-to-controller`
     const opening = connect({ nodeId: leaderId, endpoint }, { clientId, requestTimeoutMs, inFlightMax: 100 })
     const newLink = { leaderId, endpoint, opening }
     this.#currentLink = newLink
-    const forget = () => {
-      if (this.#currentLink === newLink) this.#currentLink = undefined
-    }
-    opening.then(
-      connection => (this.#isClosed ? connection.close() : connection.closed.then(forget)),
-      () => {
-        this.#failures += 1
-        forget()
-      },
-    )
+    this.#forgetWhenUnusable(newLink)
     return newLink
+  }
+
+  /** Forgets the link when its connection closes or cannot be opened, so that the next attempt opens a new one. */
+  #forgetWhenUnusable(link: Link): void {
+    const forget = () => {
+      if (this.#currentLink === link) this.#currentLink = undefined
+    }
+    // The channel may have been closed while the connection was opening.
+    const onOpened = (connection: OutboundConnection) => (this.#isClosed ? connection.close() : connection.closed.then(forget))
+    const onOpeningFailed = () => {
+      this.#addressFailures += 1
+      forget()
+    }
+    link.opening.then(onOpened, onOpeningFailed)
   }
 
   /**
@@ -138,7 +153,7 @@ class Channel implements ControllerChannel {
    */
   #switchEndpoint(link: Link): void {
     if (this.#currentLink !== link) return
-    this.#failures += 1
+    this.#addressFailures += 1
     this.#closeLink()
   }
 
@@ -154,17 +169,17 @@ class Channel implements ControllerChannel {
    * leader stays the same, a slow request is not retried: a repeated CreateTopics, for example, would fail because the topic exists.
    */
   async #waitForLeaderChange(calledLeaderId: number, pendingResponse: Promise<unknown>): Promise<undefined> {
-    const callState = { isOpen: true }
+    const call = { isPending: true }
     const markSettled = () => {
-      callState.isOpen = false
+      call.isPending = false
     }
     pendingResponse.then(markSettled, markSettled)
-    while (callState.isOpen && !this.#isClosed) {
+    while (call.isPending && !this.#isClosed) {
       await this.#pause(leaderCheckMs)
       const { leaderId } = this.#options.raft.leaderAndEpoch()
       if (leaderId !== undefined && leaderId !== calledLeaderId) break
     }
-    if (callState.isOpen && this.#currentLink?.leaderId === calledLeaderId) this.#closeLink()
+    if (call.isPending && this.#currentLink?.leaderId === calledLeaderId) this.#closeLink()
     return undefined
   }
 

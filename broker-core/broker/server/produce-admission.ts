@@ -52,27 +52,36 @@ type AdmitTransaction = (request: Request, context: RequestContext) => Promise<P
  * being verified; otherwise sequence numbers would arrive out of order.
  */
 export function transactionAdmissions(deps: AdmissionDeps): AdmitTransaction {
-  const lastAdmissionByConnection = new Map<number, Promise<void>>()
+  const pendingAdmissions: PendingAdmissions = new Map()
   return (request, context) => {
     const batches = listTransactionalBatches(deps, request, context)
     if (batches.length === 0) return undefined
-    const { connectionId } = context
-    const previousAdmission = lastAdmissionByConnection.get(connectionId)
+    const previousAdmission = pendingAdmissions.get(context.connectionId)
     const claim = buildClaim(request, context, batches)
-    const canWriteNow = previousAdmission === undefined && typeof claim !== 'string' && deps.gate.isVerified(claim)
+    const canWriteNow = previousAdmission === undefined && !isError(claim) && deps.gate.isVerified(claim)
     if (canWriteNow) return undefined
+
     const admit = async () => {
       const refusals = await verifyClaim(deps, claim, context, batches)
       // List the batches again, because leadership may have changed in the meantime.
       return refuseUnverified(refusals, batches, listTransactionalBatches(deps, request, context))
     }
     const admission = previousAdmission === undefined ? admit() : previousAdmission.then(admit)
-    const forgetIfLast = (): void => {
-      if (lastAdmissionByConnection.get(connectionId) === settled) lastAdmissionByConnection.delete(connectionId)
-    }
-    const settled: Promise<void> = admission.then(forgetIfLast, forgetIfLast)
-    lastAdmissionByConnection.set(connectionId, settled)
+    trackUntilSettled(pendingAdmissions, context.connectionId, admission)
     return admission
+  }
+}
+
+/** By connection id, a promise that resolves when the connection's latest admission has ended, even if that has failed. */
+type PendingAdmissions = Map<number, Promise<void>>
+
+/** Makes the connection's next request wait for this admission. The entry is then removed, unless a later admission has replaced it. */
+function trackUntilSettled(pendingAdmissions: PendingAdmissions, connectionId: number, admission: Promise<unknown>): void {
+  const settled: Promise<void> = admission.then(removeUnlessReplaced, removeUnlessReplaced)
+  pendingAdmissions.set(connectionId, settled)
+
+  function removeUnlessReplaced(): void {
+    if (pendingAdmissions.get(connectionId) === settled) pendingAdmissions.delete(connectionId)
   }
 }
 
@@ -91,7 +100,9 @@ function refuseUnverified(
   return new Map([...refusals, ...unverified.map(({ data }) => [data, 'NOT_LEADER_OR_FOLLOWER'] as const)])
 }
 
-/** The claim to verify, or an error when the request does not belong to one producer in one transaction. */
+const isError = (claim: GateRequest | KafkaErrorName): claim is KafkaErrorName => typeof claim === 'string'
+
+/** Returns the claim to verify, or an error if the request does not belong to one producer in one transaction. */
 function buildClaim(
   { transactionalId }: Request,
   { apiVersion }: RequestContext,
@@ -112,8 +123,9 @@ async function verifyClaim(
   { apiVersion }: RequestContext,
   batches: readonly TransactionalBatch[],
 ): Promise<ProduceRefusals> {
-  // An invalid claim is an error name, which applies to all batches.
-  if (typeof claim === 'string') return new Map(batches.map(({ data }) => [data, claim]))
+  // If no claim could be built, its error applies to all batches.
+  if (isError(claim)) return new Map(batches.map(({ data }) => [data, claim]))
+  // A request whose partitions are already verified gets here if it has had to wait for an earlier one.
   if (gate.isVerified(claim)) return noRefusals
   const errors = await gate.verify(claim)
   const refusals = new Map<PartitionData, KafkaErrorName>()
@@ -137,6 +149,7 @@ function listTransactionalBatches(
       if (bytes === undefined || bytes.length < batchHeaderBytes || batchMagic(bytes, 0) !== currentMagic) continue
       if (!batchIsTransactional(bytes, 0) || batchProducerId(bytes, 0) < 0) continue
       const replica = findReplica(deps, { topic: name, topicId, partition: data.index, byId: apiVersion >= topicIdsSinceVersion })
+      // A string is the error for a partition that was not found.
       if (typeof replica === 'string' || !replica.isLeader) continue
       const { leaderEpoch, partition, topic } = replica
       const producer = { producerId: batchProducerId(bytes, 0), producerEpoch: batchProducerEpoch(bytes, 0) }

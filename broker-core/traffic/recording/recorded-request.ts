@@ -30,12 +30,10 @@ export interface RecordedRequest extends Summary {
   readonly response: RecordedMessage | null
 }
 
-/**
- * Bytes are decoded when the user opens the request. Messages that may hold secrets are decoded at once, and only their safe fields are
- * kept.
- */
 export type RecordedMessage =
+  /** The usual case: the first bytes of the frame, which are decoded only when the user opens the request. */
   | ({ readonly kind: 'bytes'; readonly version: number } & FrameStart)
+  /** A message that may hold secrets is decoded at once, and only its safe fields are kept. */
   | ({ readonly kind: 'fields'; readonly sizeBytes: number | null } & MessageFields)
   /** The format is unknown, so any byte may be a secret. */
   | { readonly kind: 'withheld'; readonly sizeBytes: null }
@@ -44,24 +42,35 @@ export const withheldContent: RecordedMessage = { kind: 'withheld', sizeBytes: n
 export const recordedBytesMax = 4_096
 const sizeFieldBytes = 4
 
+/** Rough overheads of the JavaScript objects. */
+const requestOverheadBytes = 500
+const fieldOverheadBytes = 100
+const bytesPerCharacter = 2
+
 /** A rough size in bytes, for the limits of ring buffers. */
 export const estimateMemory = ({ request, response }: RecordedRequest): number =>
-  500 + estimateMessageMemory(request) + estimateMessageMemory(response)
+  requestOverheadBytes + estimateMessageMemory(request) + estimateMessageMemory(response)
 
 function estimateMessageMemory(message: RecordedMessage | null): number {
   if (message?.kind === 'bytes') return message.bytes.length
-  return message?.kind === 'fields' ? message.fields.reduce((sum, it) => sum + 100 + 2 * (it.hex?.length ?? 0), 0) : 0
+  if (message?.kind !== 'fields') return 0
+  return message.fields.reduce((sum, field) => sum + fieldOverheadBytes + bytesPerCharacter * (field.hex?.length ?? 0), 0)
 }
 
 /** If text is misread as a header, its printable characters give an API version of at least 0x20 (a space). Real versions are lower. */
 const textVersionMin = 0x20
 
-/** Reads the part of the header that all versions share. A password that was sent by mistake must not be parsed as a header. */
+/**
+ * Reads the part of the header that all versions share. Returns undefined if the frame does not seem to be a request. It may then be a
+ * password that was sent by mistake, whose bytes must not end up in the log as header fields.
+ */
 export function tryReadHeader(frame: Uint8Array): RequestHeader | undefined {
+  // If it finds no API for the key, `readRequestHeader` reads only the shared fields.
   const findNoApi = () => undefined
   const header = unlessMalformed(() => readRequestHeader(new Reader(frame), findNoApi))
+  if (header === undefined) return undefined
   // Clients may probe with any version of ApiVersions.
-  if (header === undefined || header.apiKey === apiVersions.key) return header
+  if (header.apiKey === apiVersions.key) return header
   return header.apiVersion >= 0 && header.apiVersion < textVersionMin ? header : undefined
 }
 
@@ -72,20 +81,27 @@ export const tryDecodeBody = (frame: Uint8Array, apis: ReadonlyMap<number, Api>)
   })
 
 export const recordRequest = (api: Api, version: number, frame: Uint8Array): RecordedMessage =>
-  hasVersion(api, version) ? recordMessage(api, version, 'request', copyFrameStart([frame], 0)) : withheldContent
-
-/** `body` is the decoded response, if the server provided it. Otherwise the response is decoded from the bytes, if it is small. */
-export function recordResponse(api: Api, requestedVersion: number, reply: readonly Uint8Array[], body: unknown) {
-  const start = copyFrameStart(reply, sizeFieldBytes)
-  const version = hasVersion(api, requestedVersion) ? requestedVersion : 0
-  const response = body ?? unlessMalformed(() => decodeResponse<unknown>(api, version, start.bytes).body)
-  // A rejected ApiVersions request gets a version 0 response (KIP-511).
-  const isVersionRejected =
-    api === apiVersions && (response as { errorCode: number } | undefined)?.errorCode === unsupportedVersion
-  return { message: recordMessage(api, isVersionRejected ? 0 : version, 'response', start), response }
-}
+  hasVersion(api, version)
+    ? recordMessage(api, version, 'request', copyFrameStart([frame], /* skippedBytes */ 0))
+    : withheldContent
 
 const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
+
+/**
+ * Returns the `message` to store, and the decoded `response`, which the caller summarizes. `reply` has the encoded response, including its
+ * size field. A large response cannot be decoded from the few bytes that are kept, so the caller passes it as `largeBody` if it has it.
+ */
+export function recordResponse(api: Api, requestedVersion: number, reply: readonly Uint8Array[], largeBody: unknown) {
+  const start = copyFrameStart(reply, sizeFieldBytes)
+  // If the version of an ApiVersions request is not supported, its response has version 0 (KIP-511). Either this code does not know the
+  // requested version, or the error code shows that the broker does not.
+  const assumedVersion = hasVersion(api, requestedVersion) ? requestedVersion : 0
+  const response = largeBody ?? unlessMalformed(() => decodeResponse<unknown>(api, assumedVersion, start.bytes).body)
+  const isVersionRejected =
+    api === apiVersions && (response as { errorCode: number } | undefined)?.errorCode === unsupportedVersion
+  const actualVersion = isVersionRejected ? 0 : assumedVersion
+  return { message: recordMessage(api, actualVersion, 'response', start), response }
+}
 
 function recordMessage(api: Api, version: number, side: 'request' | 'response', start: FrameStart): RecordedMessage {
   if (!mayHaveSecrets(api)) return { kind: 'bytes', version, bytes: start.bytes, sizeBytes: start.sizeBytes }
@@ -95,7 +111,10 @@ function recordMessage(api: Api, version: number, side: 'request' | 'response', 
   return { kind: 'fields', fields, end, sizeBytes: hasSecret ? null : start.sizeBytes }
 }
 
-/** Copies the start of a frame, without its first `skippedBytes`. The frame's memory is reused, and Produce requests are modified in it. */
+/**
+ * Joins the chunks of a frame, leaves out its first `skippedBytes`, and keeps at most `recordedBytesMax` bytes. The bytes must be copied,
+ * because the server reuses the frame's memory, and modifies Produce requests in it.
+ */
 function copyFrameStart(chunks: readonly Uint8Array[], skippedBytes: number): FrameStart {
   const sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, -skippedBytes)
   const bytes = new Uint8Array(Math.min(sizeBytes, recordedBytesMax))

@@ -54,6 +54,7 @@ export class Measures {
     void this.#repeat(async () => this.#addSample(startMs))
   }
 
+  /** Errors are ignored, because requests are expected to fail during a fault. */
   async #repeat(step: () => Promise<void>): Promise<void> {
     while (!this.#sources.tools.signal.aborted) {
       await step().catch(() => undefined)
@@ -68,6 +69,7 @@ export class Measures {
     const previousCounts = this.#lastCounts
     // The 10% tolerance keeps a timer that fires slightly early from skipping a sample.
     if (atMs - previousCounts.atMs < this.#sampleEveryMs * 0.9) return
+    // Once the journal has overflowed, its counts no longer grow, so the rates are unknown.
     const toPerSecond = (count: number) => (hasOverflowed ? null : Math.round((count * 1_000) / (atMs - previousCounts.atMs)))
     const latestLag = this.#latestLag
     const isLagRecent = latestLag !== undefined && atMs - latestLag.atMs < lagAgeMaxMs
@@ -87,21 +89,23 @@ export class Measures {
 
   async #measureTotalLag(): Promise<void> {
     const { client, groups: namedGroups } = this.#sources
-    const listFirstGroups = async () =>
-      (await listGroups(client, { timeoutMs: requestTimeoutMs })).groups.slice(0, groupsMax).map(it => it.groupId)
-    const lags = await Promise.allSettled(
-      (namedGroups.length > 0 ? namedGroups : await listFirstGroups()).map(group => this.#measureGroupLag(group)),
-    )
-    const knownLags = lags.flatMap(it => (it.status === 'fulfilled' ? (it.value ?? []) : []))
+    const groups = namedGroups.length > 0 ? namedGroups : await listFirstGroups(client)
+    const results = await Promise.allSettled(groups.map(group => this.#measureGroupLag(group)))
     // If a group could not be measured, the total would be too low, so this round is discarded.
-    if (knownLags.length === 0 || lags.some(it => it.status === 'rejected')) return
+    if (results.some(it => it.status === 'rejected')) return
+    const knownLags = results.flatMap(it => (it.status === 'fulfilled' && it.value !== undefined ? [it.value] : []))
+    // Until some group has committed an offset, the lag is unknown rather than 0.
+    if (knownLags.length === 0) return
     this.#latestLag = { atMs: Date.now(), value: knownLags.reduce((sum, lag) => sum + lag, 0) }
     this.#peakLag = Math.max(this.#peakLag, this.#latestLag.value)
   }
 
-  /** Undefined if the group has committed nothing. A partition without a commit counts from the start of the run. */
+  /**
+   * Returns the group's lag in all topics for which it has committed offsets, or undefined if it has committed nothing. A partition without
+   * a commit counts from the start of the run. If the scenario names the group, the result is also added to `lags`.
+   */
   async #measureGroupLag(group: string): Promise<number | undefined> {
-    const { client, starts, groups } = this.#sources
+    const { client, starts, groups: namedGroups } = this.#sources
     const requestOptions = { timeoutMs: requestTimeoutMs }
     const commits = (await committedOffsets(client, group, requestOptions)).filter(it => it.offset >= 0)
     const atMs = Date.now()
@@ -113,7 +117,12 @@ export class Measures {
     const committed = new Map(commits.map(it => [partitionName(it.topic, it.partition), it.offset]))
     const findPosition = (name: string) => committed.get(name) ?? starts.get(name) ?? 0
     const lag = [...ends].reduce((sum, [name, end]) => sum + Math.max(0, end - findPosition(name)), 0)
-    if (groups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag }])
+    if (namedGroups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag }])
     return lag
   }
+}
+
+async function listFirstGroups(client: KafkaClient): Promise<readonly string[]> {
+  const { groups } = await listGroups(client, { timeoutMs: requestTimeoutMs })
+  return groups.slice(0, groupsMax).map(it => it.groupId)
 }

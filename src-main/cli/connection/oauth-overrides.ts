@@ -14,26 +14,31 @@ import { systemProperties } from '../shell/java-compat.ts'
 type Oauth = ConnectionSecurity['oauth']
 
 /**
- * Returns the `oauth` field to spread over the earlier settings. Later settings with a token endpoint of their own replace the earlier
- * ones. Others, such as a scope or a refresh token, add to them.
+ * Applies later settings, such as those of a properties file, over earlier ones, such as those of a saved connection. Returns the `oauth`
+ * field to spread over the earlier settings, or no field if they stay as they are.
  */
 export function mergeOauth(earlier: Oauth, later: Oauth): { readonly oauth?: OauthSettings } {
   if (!later) return {}
+  // Settings with a token endpoint of their own replace the earlier ones. Others, such as a scope or a refresh token, add to them.
   if (!earlier || later.tokenUrl !== null) return { oauth: later }
-  const { tokenUrl, scope, caPem, command, extensions, audience, urlencodesHeader } = earlier
-  // If the later settings choose a method of getting the token, the options of the earlier method are dropped.
+  return { oauth: addOauthSettings(earlier, later) }
+}
+
+/** Keeps the earlier token endpoint. Where both have a scope, a certificate or the same extension, the later value wins. */
+function addOauthSettings(earlier: OauthSettings, later: OauthSettings): OauthSettings {
+  // A method is a way to get the token, such as a refresh token. If the later settings choose one, the earlier method is dropped with its
+  // options, and so is an earlier command that prints a token. `audience` and `urlencodesHeader` do not belong to one method, and stay.
   const keepsMethod = later.method === undefined
-  const inherited = keepsMethod ? earlier : { audience, urlencodesHeader }
+  const inherited = keepsMethod ? earlier : { audience: earlier.audience, urlencodesHeader: earlier.urlencodesHeader }
   return {
-    oauth: {
-      ...inherited,
-      ...later,
-      tokenUrl,
-      scope: later.scope ?? scope,
-      caPem: later.caPem ?? caPem,
-      command: keepsMethod ? command : null,
-      extensions: { ...extensions, ...later.extensions },
-    },
+    ...inherited,
+    ...later,
+    // `later` has the following fields even if they are unset (null or empty), so spreading it has overwritten the earlier values.
+    tokenUrl: earlier.tokenUrl,
+    scope: later.scope ?? earlier.scope,
+    caPem: later.caPem ?? earlier.caPem,
+    command: keepsMethod ? earlier.command : null,
+    extensions: { ...earlier.extensions, ...later.extensions },
   }
 }
 
@@ -59,8 +64,8 @@ const allowedUrls = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 const allowedFiles = 'org.apache.kafka.sasl.oauthbearer.allowed.files'
 
 /**
- * Throws if the settings read a token from a local file that the user has not allowed. A file is allowed if `trustedSettings` name it, or
- * if it is listed in one of the two system properties above, as in Kafka 4.
+ * Throws if the settings read a token from a local file that the user has not allowed. A file is allowed if it is listed in one of the two
+ * system properties above, as in Kafka 4, or if it is named by `trustedSettings`: those of the saved connection and of the JAAS login.
  *
  * Scripts for earlier releases set neither property. In that case, files that can only result in a JWT are tolerated: at a terminal the
  * user has to confirm them, and elsewhere this function returns a warning to print.
@@ -73,25 +78,35 @@ export async function checkFilesAllowed(
   if (security.mechanism !== 'OAUTHBEARER' || !security.protocol.startsWith('sasl')) return undefined
   const javaProperties = systemProperties(io.environment)
   const allowLists = [allowedUrls, allowedFiles].map(name => javaProperties.get(name) ?? '')
-  // Each list also counts as a single name, because a path may contain a comma.
-  const allowedNames = [...trustedSettings.flatMap(listTokenFiles), ...allowLists, ...allowLists.flatMap(list => list.split(','))]
-  const toPath = (name: string) => resolve(resolveLocalPath(name.trim()))
+  const allowedPaths = listAllowedPaths(trustedSettings, allowLists)
   const files = listTokenFiles(security.oauth)
-  const allowedPaths = new Set(allowedNames.map(toPath))
-  if (files.every(name => allowedPaths.has(toPath(name)))) return undefined
+  if (files.every(name => allowedPaths.has(toAbsolutePath(name)))) return undefined
 
   const fileList = files.join(',')
   const option = formatAllowOption(fileList)
   const risk = `these settings read ${files.join(' and ')} and send the result as a token`
   const message = `${risk}: allow that with KAFKA_OPTS=${shellText(option)}, or save the connection in the app and use -c`
   const hasAllowList = allowLists.some(list => list !== '')
-  if (hasAllowList || !sendsOnlyJwts(security.oauth, io)) throw new CommandFailure(message)
+  const isTolerated = !hasAllowList && sendsOnlyJwts(security.oauth, io)
+  if (!isTolerated) throw new CommandFailure(message)
+
+  // Nobody can confirm anything in a script, so the message becomes a warning.
   if (!io.isInteractive) return message
+
   const confirmedLists = getConfirmedFiles(io)
   const isConfirmed = confirmedLists.has(fileList) || (await confirmations(io)(`WARNING: ${risk}. Continue? (y/n)`))
   if (!isConfirmed) throw new CommandFailure(message)
   confirmedLists.add(fileList)
   return undefined
+}
+
+const toAbsolutePath = (pathOrUrl: string): string => resolve(resolveLocalPath(pathOrUrl.trim()))
+
+function listAllowedPaths(trustedSettings: readonly Oauth[], allowLists: readonly string[]): ReadonlySet<string> {
+  const trustedFiles = trustedSettings.flatMap(listTokenFiles)
+  const listedFiles = allowLists.flatMap(list => list.split(','))
+  // Each whole list also counts as a single name, because a path may contain a comma.
+  return new Set([...trustedFiles, ...allowLists, ...listedFiles].map(toAbsolutePath))
 }
 
 /** Returns the Java option that would allow these files. */
@@ -107,7 +122,10 @@ const getConfirmedFiles = oncePer((_io: CommandIo) => new Set<string>())
 /** A JWT has three Base64 parts, and its first part starts with the encoding of `{"`. */
 const jwtPattern = /^eyJ[\w-]+\.[\w-]+\.[\w-]*$/
 
-/** Checks the content of token files, which are sent as they are. An assertion's files need no check: they give a JWT or an error. */
+/**
+ * Whether every file that is sent as it is contains a JWT, and not some other secret. With an assertion (KIP-1139, KIP-1258), that only
+ * concerns a `file:` URL in `tokenUrl`. The other files then hold the assertion or serve to sign one, which gives a JWT or an error.
+ */
 function sendsOnlyJwts(oauth: Oauth, io: CommandIo): boolean {
   const isAssertion = oauth?.method === 'client-assertion' || oauth?.method === 'jwt-bearer'
   const tokenFiles = listTokenFiles(oauth).filter(name => !isAssertion || name === oauth.tokenUrl)

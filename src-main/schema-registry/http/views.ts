@@ -64,23 +64,29 @@ export function tagsView({ content }: StoredVersion, { query }: RegistryRequest)
 }
 
 /**
- * An association links a subject to a topic's keys or values. If the query filters by association, this returns only the matching versions,
- * each with its associations, and the lifecycle `NONE` matches versions that have none. Without a filter, it returns all versions.
+ * Returns the views of the versions for `GET /schemas`. An association links a subject to a resource, such as a topic's keys or values.
+ * If the query filters by association, only the matching versions are returned, each with its matching associations.
  */
 export function withAssociations(
   state: RegistryView,
   versions: readonly StoredVersion[],
   { query }: RegistryRequest,
 ): readonly object[] {
+  const toView = (version: StoredVersion) => versionView(version, version.content.schema)
   const resourceType = query.get('resourceType') ?? undefined
   const types = query.getAll('associationType')
   const lifecycles = query.getAll('lifecycle')
-  const isFiltered = resourceType !== undefined || types.length + lifecycles.length > 0
-  const candidateAssociations = isFiltered ? filterAssociations(state.associations(), { resourceType, types }) : []
+  const isFiltered = resourceType !== undefined || types.length > 0 || lifecycles.length > 0
+  if (!isFiltered) return versions.map(toView)
+
+  // The lifecycle is filtered in a second step, because its special value `NONE` selects the subjects that have no association of the
+  // requested types. A subject whose associations only have another lifecycle must not count as one of those.
+  const associationsOfRequestedTypes = filterAssociations(state.associations(), { resourceType, types })
+  const includesUnassociated = lifecycles.includes('NONE')
   return versions.flatMap(version => {
-    const view = versionView(version, version.content.schema)
-    const subjectAssociations = candidateAssociations.filter(it => it.subject === version.subject)
-    if (subjectAssociations.length === 0) return !isFiltered || lifecycles.includes('NONE') ? [view] : []
+    const view = toView(version)
+    const subjectAssociations = associationsOfRequestedTypes.filter(it => it.subject === version.subject)
+    if (subjectAssociations.length === 0) return includesUnassociated ? [view] : []
     const associations = filterAssociations(subjectAssociations, { lifecycles })
     return associations.length === 0 ? [] : [{ ...view, associations }]
   })

@@ -33,6 +33,7 @@ export async function withMasking(
   // The offsets are fixed now, because the copy must not go beyond the records that were surveyed.
   const ranges = continueFrom === undefined ? await resolveCopyRanges(context) : { ...continueFrom, coverage: fullCoverage }
   const scan = createSurveyScan(context, ranges, isPreview ? previewedRecordsMax : Number.POSITIVE_INFINITY)
+  // Opening the masker runs the survey, which reads the records through `scan`.
   const masker = await openMasker({ client: source.client, schemas, signal }, options, [topic], scan)
   const topicMasker = masker.topics.get(topic) as TopicMasker
   const maskedContext: CopyContext = {
@@ -40,6 +41,7 @@ export async function withMasking(
     request: { ...request, masking },
     ranges,
     masker,
+    // The copy passes all records through `change` before it produces them.
     change: records => maskRecords(topicMasker, records),
   }
   if (shiftsTimestamps(maskedContext.request)) assertTargetAcceptsShiftedTimes(await findTarget(maskedContext))
@@ -59,18 +61,23 @@ function assertSameMaskingAsBefore({ masking, continueFrom }: CopyRequest): void
 }
 
 /**
- * Decides whether records that cannot be masked are skipped or replaced with placeholders, and whether all times are shifted into the past
- * by a secret amount.
+ * Makes the two choices that the masking rules leave open:
+ * - `unmaskable`: whether a record that cannot be masked is skipped, or replaced with a placeholder.
+ * - `times`: whether times are kept, or all shifted into the past by the same secret amount.
  */
 function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: CopyRequest): MaskingTreatment {
+  // Anonymizing masks every field, instead of only those that the rules name.
   const isAnonymized = masking.anonymize === true
   const earlierState = continueFrom?.masking
+
   // A resumed copy keeps its earlier choices, because real timestamps after shifted ones would reveal the shift.
   if (earlierState?.unmaskable !== undefined && earlierState.times !== undefined)
     return { unmaskable: earlierState.unmaskable, times: earlierState.times }
   // The state that release 0.3.0 saved has `fields`, but not these choices. That release always used the following values.
   const wasStartedByOldRelease = earlierState?.fields !== undefined
   if (wasStartedByOldRelease) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
+
+  // A new copy uses the user's choices, or else these defaults.
   // Anonymizing shifts the times by default only if the copy gets new timestamps. Original ones would reveal the shift.
   const defaultTimes = isAnonymized && !keepTimestamp ? 'shift' : 'keep'
   // Applications consume a copy and could fail on a placeholder, so the default is to skip.
@@ -103,6 +110,10 @@ async function maskRecords(masker: TopicMasker, records: readonly SourceRecord[]
   })
 }
 
+/**
+ * Shifted timestamps are up to `shiftMsMax` old. The target topic must neither reject such records, nor delete them at once through
+ * retention. With LogAppendTime, the broker replaces the timestamps, so their age does not matter.
+ */
 function assertTargetAcceptsShiftedTimes(target: CopyTarget): void {
   const limits = ['message.timestamp.before.max.ms', 'message.timestamp.difference.max.ms']
   if (hasPolicy(target, 'delete')) limits.push('retention.ms')

@@ -75,19 +75,28 @@ const notEditable = (reason: string): Editability => ({ kind: 'not-editable', re
 const hasByteOrderMark = ([first, second]: Uint8Array): boolean =>
   (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff)
 
+/** The formats without a schema that the Produce page can write. `otherEncodings` are character encodings other than UTF-8. */
 const encodableFormats = ['json', 'msgpack', 'cbor', 'uuid', 'int32', 'int64', 'float32', 'float64', ...otherEncodings] as const
 
+/** `choice` is the decoder that the user has selected, which may be `auto`. `part.decoder` is the one that has produced the text. */
 function checkEditability(bytes: Uint8Array, part: DecodedPart, choice: DecoderChoice): Editability {
-  const { decoder, text, envelope } = part
+  const { text, envelope } = part
+  // Only a complete text can be encoded again.
   if (text === null) return notEditable('it could not be decoded')
   if (part.truncated) return notEditable('its text is too long')
+
   // A chain of decoders is written with `>` between its steps.
   const isDecoderChain = choice.includes('>')
   if (isDecoderChain) return notEditable('the steps of its decoder cannot be reversed')
   if (choice.startsWith('custom:')) return checkCustomDecoder(part, text)
-  if (envelope?.format !== undefined) return editable(toEnvelopeText(envelope, text))
+
+  // Bytes that refer to a schema can only be written with that schema. The envelope has a `format` only if the schema was found.
   const refersToSchema = envelope !== undefined || hasGlueHeader(bytes)
-  if (refersToSchema) return notEditable('its schema is not available')
+  if (!refersToSchema) return checkFormatWithoutSchema(bytes, part, text)
+  return envelope?.format === undefined ? notEditable('its schema is not available') : editable(toEnvelopeText(envelope, text))
+}
+
+function checkFormatWithoutSchema(bytes: Uint8Array, { decoder }: DecodedPart, text: string): Editability {
   if (hasByteOrderMark(bytes)) return notEditable('its byte order mark would be lost')
   const encoding = encodableFormats.find(it => it === decoder)
   if (encoding !== undefined) return editable({ encoding, text })
@@ -95,6 +104,7 @@ function checkEditability(bytes: Uint8Array, part: DecodedPart, choice: DecoderC
   return notEditable('Brokerbench cannot write its format')
 }
 
+/** A custom decoder is one that the user has written. `encoder` has its name if it can also encode. */
 function checkCustomDecoder({ decoder, encoder, envelope }: DecodedPart, text: string): Editability {
   if (encoder === undefined) return notEditable('its decoder cannot encode it')
   // A custom decoder's `encode` function takes JSON, so plain text is turned into a JSON string.
@@ -102,6 +112,7 @@ function checkCustomDecoder({ decoder, encoder, envelope }: DecodedPart, text: s
   return editable({ encoding: 'custom', schema: encoder, text: json, ...(envelope && { envelope }) })
 }
 
+/** Says with which schema the text is to be encoded: one from a local file, or else one from the registry. */
 function toEnvelopeText(envelope: Envelope, text: string): EditedText {
   const { localSchema, subject, message } = envelope
   if (localSchema !== undefined) return { encoding: 'schema', text, schema: localSchema, envelope }

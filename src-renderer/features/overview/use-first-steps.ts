@@ -12,12 +12,12 @@ import { useClientCode } from './connect-line.tsx'
 import { texts } from './texts.ts'
 import type { TopicSummary } from '../../../src-main/contract/views/topics.ts'
 
-/** Persisted across restarts. */
+/** The user's progress, which is saved across restarts. Other types have it as their `memory`. */
 interface SavedSteps {
   readonly isHidden: boolean
   /** Whether the user has opened the messages of a demo topic. */
   readonly hasLooked: boolean
-  /** The sample shop's topics. */
+  /** The names of the sample shop's topics. They tell these topics from the user's own while the shop is not running. */
   readonly demo: readonly string[]
   /** Whether one of the user's own clients has connected. */
   readonly hasConnected?: boolean
@@ -34,7 +34,7 @@ interface FirstSteps {
   readonly done: Readonly<Record<StepName, boolean>>
   /** Undefined if all steps are done. */
   readonly next: StepName | undefined
-  /** The steps are shown only to users who have no data of their own. */
+  /** The checklist is shown until the user hides it, connects a client, or has records of their own. */
   readonly isShown: boolean
 }
 
@@ -46,7 +46,7 @@ interface FirstStepsInput {
   readonly hasOtherClients: boolean
 }
 
-/** A step counts as done while its result exists, so deleting the sample shop reopens that step. */
+/** The step `demo` is done only while the shop or its topics exist, so deleting the shop reopens it. The other two steps stay done. */
 export function computeFirstSteps({ memory, topics, shop, hasOtherClients }: FirstStepsInput): FirstSteps {
   const ownTopics = topics.filter(topic => !topic.internal && !memory.demo.includes(topic.name))
   const done = {
@@ -67,7 +67,7 @@ export interface FirstStepsState extends FirstSteps {
   readonly remember: (patch: Partial<SavedSteps>) => void
 }
 
-/** Returns undefined until the topics have loaded. */
+/** Returns undefined until the preferences and the whole list of topics have loaded. */
 export function useFirstSteps(connection: string, shop?: SampleShopView): FirstStepsState | undefined {
   const isLoaded = usePreferences(state => state.isLoaded)
   const [memory, setMemory] = useRemembered('first-steps', noSteps, isSavedSteps)
@@ -84,25 +84,42 @@ export function useFirstSteps(connection: string, shop?: SampleShopView): FirstS
   }
 }
 
-/** Records when the user opens the demo messages, and shows a toast when all steps are done. */
+/** Saves the user's progress, and shows a toast when all steps are done. It runs on every page, not only on the Overview page. */
 export function useStepTracking(steps: FirstStepsState | undefined): void {
+  useRememberOpenedMessages(steps)
+  useRememberConnectedClient(steps)
+  useToastWhenAllDone(steps)
+}
+
+/** Completes the step `look` once the active tab shows the messages of one of the shop's topics. */
+function useRememberOpenedMessages(steps: FirstStepsState | undefined): void {
   const route = useTabs(state => state.tabs.find(tab => tab.id === state.activeId)?.route)
   const isViewingDemo = route?.kind === 'topic' && route.view === 'messages' && steps?.memory.demo.includes(route.topic) === true
   useEffect(() => {
     if (isViewingDemo && !steps?.memory.hasLooked) steps.remember({ hasLooked: true })
   }, [isViewingDemo, steps])
+}
+
+/** Saves that a client has connected, so that the step `connect` is still done after a restart. */
+function useRememberConnectedClient(steps: FirstStepsState | undefined): void {
   const isConnected = steps?.done.connect === true
   useEffect(() => {
     if (isConnected && steps?.memory.hasConnected !== true) steps?.remember({ hasConnected: true })
   }, [isConnected, steps])
+}
+
+/** Shows the toast at the moment when the checklist disappears with all steps done. It can also disappear earlier, without a toast. */
+function useToastWhenAllDone(steps: FirstStepsState | undefined): void {
   const wasShown = useRef(false)
   const isShown = steps?.isShown
-  const isDone = steps?.next === undefined && steps !== undefined
+  const areAllDone = steps !== undefined && steps.next === undefined
   useEffect(() => {
-    if (isShown === undefined) return
-    if (wasShown.current && !isShown && isDone) toast({ level: 'info', title: words.allDone, detail: words.allDoneDetail })
+    const isLoading = isShown === undefined
+    if (isLoading) return
+    const hasJustDisappeared = wasShown.current && !isShown
+    if (hasJustDisappeared && areAllDone) toast({ level: 'info', title: words.allDone, detail: words.allDoneDetail })
     wasShown.current = isShown
-  }, [isShown, isDone])
+  }, [isShown, areAllDone])
 }
 
 /** Opens the example code dialog on the Overview page. */

@@ -1,6 +1,10 @@
-// Runs failure scenarios against the user's application after finding its baseline: what one or two runs without faults show about its
-// topics and its correct result. Each scenario is then adapted to the baseline, or skipped if it does not apply.
-// The order is reversed in one case: a single scenario with few input records runs first. The baseline then checks its expectations.
+// Runs failure scenarios against the user's application. To judge them, it needs a *baseline*: what one or two runs without faults show
+// about the application, such as its output topic and its correct result. The usual order is:
+// 1. Find the baseline.
+// 2. Adapt each scenario to it, or skip the scenario if it does not apply to this application.
+// 3. Run the adapted scenarios.
+// There is one exception. If a single scenario has too few input records, it runs before the baseline. It runs a second time only if the
+// baseline then changes its expectations.
 import { isDeepStrictEqual } from 'node:util'
 import { type Report, type SuiteReport, summarizeSuite } from '../report.ts'
 import { type NamedScenario, getScenarioName, runSuite } from '../run-suite.ts'
@@ -16,16 +20,24 @@ export interface RenamableScenario extends NamedScenario {
   readonly withOutput: (topic: string | undefined) => Scenario
 }
 
+/** The scenarios after step 2. */
+interface AdaptedScenarios {
+  readonly applicable: NamedScenario[]
+  readonly skipped: { name: string; reason: string }[]
+}
+
 /** The inherited options have `run`, which runs one scenario once, `write`, which prints a line, and the `signal`. */
 interface Options extends BaselineRunOptions {
-  /** How many different input records (--records) there are for all runs together. Undefined if the runs may reuse them. */
+  /**
+   * How many different input records the user has provided with --records, for all runs together. Undefined if there is no limit, for
+   * example because --reset makes the application forget its input between runs.
+   */
   readonly recordsMax?: number | undefined
   readonly version: string
 }
 
 /**
- * Finds one baseline with the input of the first scenario, and then runs the scenarios that apply to the application. `firstScenario` is
- * the first of `scenarios`.
+ * All scenarios share one baseline, which is found with the input of `firstScenario`, the first of `scenarios`.
  */
 export async function runWithBaseline(
   firstScenario: NamedScenario,
@@ -63,7 +75,10 @@ async function runBeforeBaseline(namedScenario: NamedScenario, options: Options)
 
 const summarizeSingle = (report: Report): SuiteReport => summarizeSuite([report], [])
 
-/** Finds the baseline after the scenario has run. If it changes the scenario's expectations, runs it again. Otherwise keeps `report`. */
+/**
+ * Finds the baseline after the only scenario has run and produced `report`. That report is kept, unless the baseline shows that the
+ * scenario has expected the wrong result, or does not apply. `scenarios` has just this one scenario.
+ */
 async function confirmOrRerun(
   report: Report,
   namedScenario: NamedScenario,
@@ -76,6 +91,7 @@ async function confirmOrRerun(
   const { baseline, failureReport } = await runWithoutFaults(namedScenario, options)
   if (baseline === undefined) {
     if (options.signal.aborted) return summarizeSingle(failureReport)
+    // The scenario's verdicts remain, with a note that no baseline has confirmed them.
     // The second sentence of the headline says why there is no baseline.
     const { second: reason } = failureReport.headline
     const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${reason}`
@@ -83,14 +99,16 @@ async function confirmOrRerun(
   }
 
   const adapted = adaptScenarios(scenarios, baseline)
-  const hasSameExpectations = isDeepStrictEqual(adapted.applicable[0]?.scenario.expectations, namedScenario.scenario.expectations)
+  // This is undefined if the scenario does not apply. `runApplicable` then reports it as skipped.
+  const adaptedExpectations = adapted.applicable[0]?.scenario.expectations
+  const hasSameExpectations = isDeepStrictEqual(adaptedExpectations, namedScenario.scenario.expectations)
   return hasSameExpectations ? summarizeSingle(report) : await runApplicable(namedScenario, adapted, options)
 }
 
 /** Runs the scenarios that apply. A suite needs at least one report, so if none applies, the first scenario is reported as skipped. */
 async function runApplicable(
   firstScenario: NamedScenario,
-  { applicable, skipped }: ReturnType<typeof adaptScenarios>,
+  { applicable, skipped }: AdaptedScenarios,
   options: Options,
 ): Promise<SuiteReport> {
   if (applicable.length === 0) return summarizeSingle(reportSkipped(firstScenario, skipped[0]?.reason ?? '', options.version))
@@ -99,10 +117,11 @@ async function runApplicable(
 }
 
 /** Adapts each scenario to the output topic that the baseline has found, or lists it as skipped, with the reason. */
-function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: ScenarioBaseline) {
+function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: ScenarioBaseline): AdaptedScenarios {
   const applicableScenarios: NamedScenario[] = []
-  const skipped: { name: string; reason: string }[] = []
+  const skipped: AdaptedScenarios['skipped'] = []
   for (const namedScenario of scenarios) {
+    // If the application produces to a topic that the scenario does not have, the scenario's output topic is renamed to that one.
     const declaresOutputTopic = namedScenario.scenario.topics.some(it => it.name === baseline.output)
     const scenario = declaresOutputTopic ? namedScenario.scenario : namedScenario.withOutput(baseline.output)
     const scenarioOrReason = adaptScenario(scenario, baseline)

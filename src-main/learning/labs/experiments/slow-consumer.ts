@@ -19,6 +19,15 @@ interface FinishedOrder {
   readonly errorCode: string | null
 }
 
+/** The consumer group of one run. */
+interface LabGroup {
+  readonly stage: Stage
+  readonly maxPollIntervalMs: number
+  /** Ada, followed by Ben once he has joined. */
+  readonly members: LabMember[]
+  readonly finished: FinishedOrder[]
+}
+
 /** Marks Ada's partition in the picture while she still believes that she owns it. */
 const unnoticedLossStyle = { tone: 'bad', note: 'gone, but Ada does not know yet' } as const
 
@@ -53,47 +62,22 @@ export const slowConsumer = experiment({
 
   async run(stage: Stage, { limitMs }: { readonly limitMs: number }): Promise<readonly FinishedOrder[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
-    const finished: FinishedOrder[] = []
-    let members: readonly LabMember[] = []
-    const drawOwnership = (): Picture => {
-      // `members` is Ada, followed by Ben once he has joined.
-      const hasMovedToBen = members[1]?.partitions().length === 1
-      return membersPicture(members).map(row =>
-        row.label === 'Ada' && hasMovedToBen
-          ? { ...row, tiles: row.tiles.map(tile => ({ ...tile, ...unnoticedLossStyle })) }
-          : row,
-      )
-    }
-    const join = (name: string, work: () => Promise<void>): LabMember => {
-      const properties = { 'max.poll.interval.ms': limitMs, 'max.poll.records': 1, 'enable.auto.commit': false }
-      const member = joinLabGroup(stage, name, topic, properties, async records => {
-        for (const { value } of records) {
-          const order = value ?? ''
-          stage.report({ actor: name, text: `${name} starts ${order}`, picture: drawOwnership() })
-          await work()
-          stage.report({ actor: name, text: `${name} has finished ${order}`, tone: 'good', picture: drawOwnership() })
-          const errorCode = await errorCodeOf(member.consumer.commitSync())
-          const outcome = errorCode === null ? 'is accepted' : `is rejected: ${errorCode}`
-          const tone = errorCode === null ? 'good' : 'bad'
-          stage.report({ actor: 'Group', to: name, text: `${name}’s commit ${outcome}`, tone, picture: drawOwnership() })
-          finished.push({ member: name, order, errorCode })
-        }
-      })
-      return member
-    }
+    const group: LabGroup = { stage, maxPollIntervalMs: limitMs, members: [], finished: [] }
+    const hasFinished = (name: string) => group.finished.some(({ member }) => member === name)
     const isTooLong = limitMs < workMs
-    // `waitFor` polls a check until it returns something other than undefined.
-    const checkBenFinished = () => (finished.some(({ member }) => member === 'Ben') ? true : undefined)
-    // With the short limit, Ada works until Ben is done, so she is sure to take too long.
-    const ada = join('Ada', () =>
-      isTooLong ? waitFor(stage, 'Ben’s work', checkBenFinished).then(() => undefined) : pause(workMs),
-    )
-    members = [ada]
-    await waitFor(stage, 'Ada’s partition', () => (ada.partitions().length === 1 ? true : undefined))
-    const ben = join('Ben', async () => undefined)
-    members = [ada, ben]
-    await waitFor(stage, 'Ben in the group', () => (ben.generation() > 0 && ada.partitions().length === 1 ? true : undefined))
-    stage.report({ actor: 'Group', to: 'Ada', text: 'Ada has the only partition', picture: drawOwnership() })
+
+    // Ada joins first, so that she gets the only partition. With the short limit, she works until Ben is done with the same order, so she
+    // is sure to take too long.
+    const doAdasWork = () => (isTooLong ? waitUntil(stage, 'Ben’s work', () => hasFinished('Ben')) : pause(workMs))
+    const ada = joinGroup(group, 'Ada', doAdasWork)
+    await waitUntil(stage, 'Ada’s partition', () => ownsPartition(ada))
+
+    // Ben's work takes no time.
+    const ben = joinGroup(group, 'Ben', async () => undefined)
+    await waitUntil(stage, 'Ben in the group', () => ben.generation() > 0 && ownsPartition(ada))
+    stage.report({ actor: 'Group', to: 'Ada', text: 'Ada has the only partition', picture: drawOwnership(group) })
+
+    // These two events occur only if Ada takes too long.
     ben.consumer.observe(event => {
       if (event.type === 'partitionsAssigned' && event.partitions.length > 0)
         stage.report({
@@ -109,10 +93,11 @@ export const slowConsumer = experiment({
       hasAdaNoticedLoss = true
       stage.report({ actor: 'Group', to: 'Ada', text: 'Ada’s next poll() tells her that the partition is gone', tone: 'warn' })
     })
+
     await stage.producer({ 'linger.ms': 0 }).send({ topic, value: 'order 1' })
-    await waitFor(stage, 'the end of Ada’s work', () => (finished.some(({ member }) => member === 'Ada') ? true : undefined))
-    if (isTooLong) await waitFor(stage, 'Ada’s next poll', () => hasAdaNoticedLoss || undefined)
-    return finished
+    await waitUntil(stage, 'the end of Ada’s work', () => hasFinished('Ada'))
+    if (isTooLong) await waitUntil(stage, 'Ada’s next poll', () => hasAdaNoticedLoss)
+    return group.finished
   },
 
   conclude(finished) {
@@ -124,3 +109,42 @@ export const slowConsumer = experiment({
     return { choice: 'twice', text: `${names.join(' and ')} both processed the same order.${commits}` }
   },
 })
+
+/** Adds a member that polls in the background. It calls `work` for each order, commits, and reports each of these steps. */
+function joinGroup(group: LabGroup, name: string, work: () => Promise<void>): LabMember {
+  const { stage, maxPollIntervalMs } = group
+  const properties = { 'max.poll.interval.ms': maxPollIntervalMs, 'max.poll.records': 1, 'enable.auto.commit': false }
+  // The callback gets the records of each poll. It first runs after `joinLabGroup` has returned, so it can use `member`.
+  const member = joinLabGroup(stage, name, topic, properties, async records => {
+    for (const { value } of records) {
+      const order = value ?? ''
+      stage.report({ actor: name, text: `${name} starts ${order}`, picture: drawOwnership(group) })
+      await work()
+      stage.report({ actor: name, text: `${name} has finished ${order}`, tone: 'good', picture: drawOwnership(group) })
+      const errorCode = await errorCodeOf(member.consumer.commitSync())
+      const outcome = errorCode === null ? 'is accepted' : `is rejected: ${errorCode}`
+      const tone = errorCode === null ? 'good' : 'bad'
+      stage.report({ actor: 'Group', to: name, text: `${name}’s commit ${outcome}`, tone, picture: drawOwnership(group) })
+      group.finished.push({ member: name, order, errorCode })
+    }
+  })
+  group.members.push(member)
+  return member
+}
+
+const ownsPartition = (member: LabMember): boolean => member.partitions().length === 1
+
+/** Draws a row for each member, with a tile for the partition if the member believes that it owns it. */
+function drawOwnership({ members }: LabGroup): Picture {
+  const [, ben] = members
+  const hasMovedToBen = ben !== undefined && ownsPartition(ben)
+  return membersPicture(members).map(row =>
+    row.label === 'Ada' && hasMovedToBen ? { ...row, tiles: row.tiles.map(tile => ({ ...tile, ...unnoticedLossStyle })) } : row,
+  )
+}
+
+/** Checks the condition until it is true. After a timeout, throws an error that names `what` it was waiting for. */
+async function waitUntil(stage: Stage, what: string, condition: () => boolean): Promise<void> {
+  // `waitFor` keeps checking as long as it gets undefined.
+  await waitFor(stage, what, () => (condition() ? true : undefined))
+}

@@ -91,7 +91,7 @@ export function* checkClients(context: ClientContext): Generator<Draft[]> {
   for (const check of checks) yield check(context).map(draft => mentionFaults(draft, context.activity))
 }
 
-/** Runs only the checks of clients, as a proxy does, and returns their findings. */
+/** Runs only the checks of clients, without those of groups and the cluster, and returns their findings. The proxy uses this. */
 export const doctorFindings = (
   activity: ClientActivity,
   topics: ClientContext['topics'],
@@ -113,24 +113,33 @@ export function summarizeScope(all: ClientActivity): DiagnosisScope {
 function mentionFaults(draft: Draft, { faultHits }: ClientActivity): Draft {
   if (draft.about.kind !== 'clients' || draft.role === 'fault' || determineLevel(draft) !== 'problem') return draft
   const hits = draft.about.keys.flatMap(key => rowsOfClient(faultHits, key))
-  const fault = hits.findLast(({ count }) => count.firstMs <= (draft.lastMs ?? Number.POSITIVE_INFINITY))?.description
+  // A fault that first hit the client after the problem's last occurrence cannot have caused it.
+  const problemEndMs = draft.lastMs ?? Number.POSITIVE_INFINITY
+  const fault = hits.findLast(({ count }) => count.firstMs <= problemEndMs)?.description
   return fault === undefined
     ? draft
     : { ...draft, evidence: joinSentences(draft.evidence, `It was hit by an injected fault: ${fault}`) }
 }
 
-/** The clients other than Brokerbench's own, by key. An evicted client is still listed if it received errors. */
-function listApplications({ clients, errors }: ClientActivity): ReadonlyMap<string, ObservedClient> {
-  // An error row repeats its client's identity. The other fields of an evicted client are copied from any client, with empty counts.
-  const template = clients[0]
-  const evicted = template === undefined ? [] : errors.map(it => ({ ...template, ...it.identity, apis: [], connections: 0 }))
-  const zeroCount = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
-  const counts = Object.fromEntries(
-    Object.keys(template?.counts ?? {}).map(name => [name, zeroCount]),
-  ) as ObservedClient['counts']
+/**
+ * Returns the clients other than Brokerbench's own, by key. Brokers track a limited number of clients, and evict the least recently active
+ * ones. The errors of an evicted client must still be reported, so each client with an error gets at least a placeholder.
+ */
+function listApplications(activity: ClientActivity): ReadonlyMap<string, ObservedClient> {
   // Later entries win in the map, so a client that is still tracked replaces its placeholder.
-  const all = [...evicted.map(it => ({ ...it, counts, lastMs: 0, lastClosing: null })), ...clients]
-  return new Map(all.filter(client => !isBrokerbenchClient(client)).map(client => [client.key, client]))
+  const allClients = [...createPlaceholdersFromErrors(activity), ...activity.clients]
+  return new Map(allClients.filter(client => !isBrokerbenchClient(client)).map(client => [client.key, client]))
+}
+
+const zeroCount = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
+
+/** Returns a client without any activity for each error. That is possible because an error row repeats its client's identity. */
+function createPlaceholdersFromErrors({ clients, errors }: ClientActivity): ObservedClient[] {
+  // All clients have the same counters, so any of them can supply their names.
+  const [anyClient] = clients
+  if (anyClient === undefined) return []
+  const counts = Object.fromEntries(Object.keys(anyClient.counts).map(name => [name, zeroCount])) as ObservedClient['counts']
+  return errors.map(({ identity }) => ({ ...identity, connections: 0, lastMs: 0, counts, apis: [], lastClosing: null }))
 }
 
 function restrictTo(activity: ClientActivity, clients: ReadonlyMap<string, ObservedClient>): ClientActivity {
