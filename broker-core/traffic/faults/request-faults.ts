@@ -1,4 +1,7 @@
-// Injects faults into client requests: it delays or drops responses, returns errors, duplicates records, or leaves a connection silent.
+// Injects the user's faults into client requests. One field of a fault says what it does:
+// - `error` responds with that error, and `duplicate` writes produced records twice. Each of these has a file of its own.
+// - `lose` closes the connection, `silent` stops responding on it, and `delay` holds the response back. These three *disturb* a request,
+//   which means that they leave its content alone.
 // A request that a fault is applied to is a *hit*. `takeHit` counts one, and returns false once the fault's `count` is used up.
 // `passOn` hands a request frame to the next fault, and finally to the broker, and returns the reply.
 import type { Env } from '../../kafka/env/env.ts'
@@ -20,7 +23,7 @@ import {
   type PassOn,
   decodeReply,
 } from './matched-request.ts'
-import { failedReads } from './failed-reads.ts'
+import { failedReads as apisWithOptionalTopics } from './failed-reads.ts'
 import { matchesGroup } from './fault-targets.ts'
 import { injectError } from './inject-error.ts'
 import { asRequestFault, matchesRequestHeader, namesFaultTopic } from './request-selectors.ts'
@@ -79,6 +82,7 @@ export class RequestFaults {
    * `duplicate` fault calls it a second time. Throws or rejects with ClosedByFault. The caller must send replies in request order.
    */
   handle(frame: Uint8Array, connection: Connection, context: FaultContext, passOn: PassOn): PendingReply {
+    // On a silenced connection, every request gets the same promise, which never resolves.
     const silence = this.#silencedConnections.get(connection)
     if (silence !== undefined) return silence
     if (!isFetch(frame)) return this.#applyFaults(frame, connection, context, passOn)
@@ -91,6 +95,7 @@ export class RequestFaults {
   #applyFaults(frame: Uint8Array, connection: Connection, context: FaultContext, passOn: PassOn): PendingReply {
     const header = tryReadHeader(frame)
     const api = header && apisByKey.get(header.apiKey)?.name
+    // Faults never apply to unknown requests, or to authentication.
     if (header === undefined || api === undefined || api.startsWith('Sasl')) return passOn(frame)
     const clientId = header.clientId ?? ''
     // `matchesGroup` also records which clients are in the fault's group, so it runs first, even for requests that the fault does not hit.
@@ -116,27 +121,31 @@ export class RequestFaults {
   /** Returns the reply, or null if the fault does not affect the request. */
   #applyFault(active: ActiveFault, request: MatchedRequest, connection: Connection): Promise<ReplyChunks> | null {
     const { fault } = active
+    // `injectError` checks the fault's topic and counts the hit itself.
     if (fault.error !== undefined) return injectError(request, fault)
-    // Fetch, Metadata and OffsetFetch may name a topic only in their response, so the decision has to wait for the response.
-    const mayNameTopicInResponse = failedReads.has(request.api)
-    if (fault.topic !== undefined && mayNameTopicInResponse)
-      return Promise.resolve(request.passOn(request.frame)).then(reply =>
-        this.#disturbIfTopicNamed(active, request, reply, connection),
-      )
-    if (fault.topic !== undefined && !namesFaultTopic(request, request.body, 'request')) return null
+    if (fault.topic !== undefined) {
+      // Fetch, Metadata and OffsetFetch may name a topic only in their response, so the decision has to wait for the response.
+      if (apisWithOptionalTopics.has(request.api))
+        return Promise.resolve(request.passOn(request.frame)).then(reply =>
+          this.#disturbIfTopicNamed(active, request, reply, connection),
+        )
+      if (!namesFaultTopic(request, request.body, 'request')) return null
+    }
     if (fault.duplicate === true) return Promise.resolve(produceTwice(request, this.#env.crc32c))
     const isHit = request.takeHit()
     return isHit ? this.#disturbRequest(active, request, connection) : null
   }
 
-  /** Applies a `lose`, `silent` or `delay` fault. The broker gets the request only if the fault concerns the response. */
+  /** Disturbs a request that the broker has not seen yet. It is passed on only for `lose: 'response'` and for a delay. */
   #disturbRequest(active: ActiveFault, request: MatchedRequest, connection: Connection): Promise<ReplyChunks> {
     if (active.fault.lose === 'request') throw new ClosedByFault()
     if (active.fault.silent === true) return this.#silence(active, connection)
     return Promise.resolve(request.passOn(request.frame)).then(reply => this.#disturbResponse(active, reply, connection))
   }
 
+  /** Disturbs the response if it, or its request, names the fault's topic. */
   #disturbIfTopicNamed(active: ActiveFault, request: MatchedRequest, reply: ReplyChunks, connection: Connection): PendingReply {
+    // A reply of undefined means that the request gets no response.
     if (reply === undefined) return reply
     const response = decodeReply(request, reply)
     const isNamed = namesFaultTopic(request, request.body, 'request') || namesFaultTopic(request, response, 'response')
@@ -145,7 +154,10 @@ export class RequestFaults {
     return isHit ? this.#disturbResponse(active, reply, connection) : reply
   }
 
-  /** Drops, withholds or delays the response to a request that was hit. */
+  /**
+   * Disturbs a request that the broker has already handled. Only the response is left to drop, withhold or delay, even for
+   * `lose: 'request'` and `silent`, which get here if the decision had to wait for the response.
+   */
   async #disturbResponse(active: ActiveFault, reply: ReplyChunks, connection: Connection): Promise<ReplyChunks> {
     if (active.fault.lose !== undefined) throw new ClosedByFault()
     if (active.fault.silent === true) return await this.#silence(active, connection)

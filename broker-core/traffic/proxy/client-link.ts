@@ -1,6 +1,13 @@
 // The proxy's end of one client connection. It splits the incoming bytes into requests, passes them to a `ClientServer`, and writes the
 // replies. A request is *waiting* until it is started, and then *in flight* until its reply has been written.
 // All connections share a memory budget for large frames. A large request or response holds a `Reservation` until it has been passed on.
+//
+// A connection ends in one of three ways. Each of them leads to `#tearDown`, which runs once.
+// 1. In order, if a request fails or `finish` is called. The replies to the earlier requests are sent, and then `#closeAfterFailure` closes
+//    the proxy's side of the socket. The link is torn down when the socket reports that it has closed.
+// 2. At once, if `close` is called or the socket fails. Unsent replies are lost.
+// 3. The client disconnects cleanly. The link is torn down as soon as the waiting requests have been passed to the server.
+// If the socket does not close in case 1, or the requests cannot be started in case 3, a timer falls back on case 2.
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import { Fifo } from '../../kafka/base/fifo.ts'
 import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
@@ -9,7 +16,7 @@ import { frameBytesMaxDefault } from '../../kafka/wire/frame-splitter.ts'
 import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import type { ConnectionEnd } from '../../kafka/wire/inbound-connection.ts'
 import { frameMemory, recycleFrame, recycleReply } from '../../kafka/wire/inbound-memory.ts'
-import { resetSocket, lingerMs } from './broker-link.ts'
+import { resetSocket, lingerMs as closeTimeoutMs } from './broker-link.ts'
 import type { FrameBudget, Reservation } from './frame-budget.ts'
 import { FrameReader } from './frame-reader.ts'
 import { detectOtherProtocol, type OtherProtocol } from './other-protocols.ts'
@@ -20,7 +27,7 @@ export interface ClientServer {
   serve(frame: Uint8Array, keep: (reservation: Reservation) => void): ReplyChunks | Promise<ReplyChunks>
   /** While this is true, a request is started only after all earlier ones have been answered. */
   isOneAtATime(): boolean
-  /** Reports whether the client is reading its responses. */
+  /** Called with false when the socket's send buffer is full because the client is not reading, and with true when that is over. */
   reading(isReading: boolean): void
   /** Reports that the proxy is closing the connection, for a reason that the user should see. */
   refused(reason: string): void
@@ -62,9 +69,11 @@ export class ClientLink {
   /** The reservations of responses that have not been sent yet. */
   readonly #replyReservations = new Set<Reservation>()
   #inFlightBytes = 0
+  /** False while the socket's send buffer is full. No request is started then. */
   #isWritable = true
   #isFirstRead = true
   #state: LinkState = 'open'
+  /** Who has ended the connection: the client, unless the proxy has closed it. To its clients, the proxy is the `broker`. */
   #endCause: ConnectionEnd = { by: 'client' }
   /** Cancels the timeout for the first request, or later the one for closing the connection. */
   #cancelTimer: CancelTimer
@@ -90,18 +99,20 @@ export class ClientLink {
     })
   }
 
-  /** Closes the connection after replying to the requests in progress. */
+  /** Closes the connection in order: the requests in flight still get their replies, and the waiting ones are dropped. */
   finish(error: unknown): void {
+    // A client that has left needs no replies.
     if (this.#state === 'client-left') return this.#tearDown(undefined)
     if (this.#state !== 'open') return
     this.#stopTakingRequests()
     this.#state = 'closing'
-    // A failed placeholder request at the end of the queue closes the connection once the earlier replies have been sent.
-    this.#inFlight.push({ frame: new Uint8Array(0), reservation: undefined, outcome: { error } })
+    // `#sendReplies` closes the connection when it reaches a failed request. So an empty one is queued behind the real requests.
+    const failedPlaceholder: PendingRequest = { frame: new Uint8Array(0), reservation: undefined, outcome: { error } }
+    this.#inFlight.push(failedPlaceholder)
     this.#advance()
   }
 
-  /** Closes the connection immediately. */
+  /** Closes the connection at once, without sending any more replies. */
   close(reason: string): void {
     if (this.#endCause.by === 'client') this.#endCause = { by: 'broker', reason }
     this.#socket.destroy()
@@ -141,9 +152,10 @@ export class ClientLink {
       this.#startNext()
       this.#sendReplies()
     }
-    // More bytes are read only while no request is waiting.
-    if (this.#state === 'open') this.#reader.want(this.#waiting.length === 0)
-    else if (this.#state === 'client-left' && this.#waiting.length === 0) this.#tearDown(undefined)
+    const areAllRequestsStarted = this.#waiting.length === 0
+    // `want(false)` pauses the socket, so more bytes are read only while no request is waiting.
+    if (this.#state === 'open') this.#reader.want(areAllRequestsStarted)
+    else if (this.#state === 'client-left' && areAllRequestsStarted) this.#tearDown(undefined)
   }
 
   #canStartNext(): boolean {
@@ -162,7 +174,7 @@ export class ClientLink {
     this.#serve(request)
   }
 
-  /** Passes the request to the server, and stores its outcome. */
+  /** Passes the request to the server, and stores its outcome. `#sendReplies` acts on that once the earlier requests are answered. */
   #serve(request: PendingRequest): void {
     const onReply = (reply: ReplyChunks) => void (request.outcome = { reply })
     const onError = (error: unknown): void => {
@@ -189,7 +201,7 @@ export class ClientLink {
   /** Sends replies in request order, up to the first request that is unfinished or has failed. */
   #sendReplies(): void {
     for (let request = this.#inFlight.first(); request?.outcome !== undefined; request = this.#inFlight.first()) {
-      if ('error' in request.outcome) return this.#fail(request.outcome.error)
+      if ('error' in request.outcome) return this.#closeAfterFailure(request.outcome.error)
       this.#inFlight.shift()
       this.#inFlightBytes -= request.frame.length
       request.reservation?.release()
@@ -215,8 +227,11 @@ export class ClientLink {
     if (isWritable) this.#advance()
   }
 
-  /** Closes the connection after a failed request. A broker's TCP reset is passed on, unless that would discard unsent replies. */
-  #fail(error: unknown): void {
+  /**
+   * Called when a failed request is next in line for its reply. Closes the proxy's side of the socket, and drops all later requests.
+   * If a broker has reset its connection, the client gets a TCP reset too, unless that would discard unsent replies.
+   */
+  #closeAfterFailure(error: unknown): void {
     if (this.#state === 'client-left') return this.#tearDown(undefined)
     this.#endCause = { by: 'broker', reason: error instanceof Error ? error.message : String(error) }
     this.#state = 'closing'
@@ -228,6 +243,7 @@ export class ClientLink {
   }
 
   #onSocketClosed(error: NetworkError | undefined): void {
+    // If the connection was already ending, the close is expected, and so does not count as an error.
     if (this.#state !== 'open') return this.#tearDown(undefined)
     if (error !== undefined) return this.#tearDown(error)
     // A producer with `acks=0` can disconnect right after writing, and its last requests must still reach the broker.
@@ -239,12 +255,13 @@ export class ClientLink {
     this.#setWritable(true)
   }
 
+  /** Limits how long a connection may take to end. */
   #scheduleForcedClose(): void {
     this.#cancelTimer()
-    this.#cancelTimer = this.#timers.after(lingerMs, () => this.close('it did not end in time'))
+    this.#cancelTimer = this.#timers.after(closeTimeoutMs, () => this.close('it did not end in time'))
   }
 
-  /** Releases everything, and tells the server. `closeError` is undefined for a clean close. */
+  /** Releases all memory and timers, and tells the server. It does not close the socket. `closeError` is undefined for a clean close. */
   #tearDown(closeError: Error | undefined): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'

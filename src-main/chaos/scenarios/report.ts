@@ -7,44 +7,51 @@ import type { ExpectationView, ScenarioRunView } from '../../contract/views/scen
 
 type Run = Omit<ScenarioRunView, 'outcome' | 'headline' | 'report'>
 
+/** The word in a report for each state of an expectation or a run. The keys are the values in the JSON output. */
 const resultNames = { met: 'passed', missed: 'failed', unknown: 'inconclusive', waiting: 'pending' } as const
 
-/** Returns the headline of a run in progress, or undefined once it has ended. */
-function describePhase({ phase, faults }: Run, isWaiting: boolean): readonly [first: string, second?: string] | undefined {
-  if (phase === 'preparing') return ['Preparing the scenario…']
-  if (phase === 'judging') return ['The faults are over.', 'Waiting for the applications to catch up.']
-  if (phase === 'ended') return undefined
-  const active = faults.findLast(it => it.state === 'on')
-  if (active !== undefined) return [active.sentence]
-  return ['No fault is active.', isWaiting ? 'Waiting for the applications to process records.' : '']
-}
+type Headline = ScenarioRunView['headline']
+
+const createHeadline = (first: string, second = ''): Headline => ({ first, second })
 
 /**
- * Derives the outcome and headline from the expectations. `failure` says why the run did not finish. `isWaiting` is set while the
- * scenario's clock is stopped until the applications have processed records.
+ * Adds the outcome and the headline to a run. `failure` says why the run did not finish. `isWaiting` is set while the scenario's clock is
+ * stopped until the applications have processed records.
  */
 export function withOutcome(run: Run, failure: string | undefined, isWaiting = false): ScenarioRunView {
-  const toView = (outcome: ScenarioRunView['outcome'], first: string, second = '') => ({
-    ...run,
-    outcome,
-    headline: { first, second },
-    report: null,
-  })
-  const progress = describePhase(run, isWaiting)
-  if (progress !== undefined) return toView(null, ...progress)
-  const failed = run.expectations.filter(it => it.state === 'missed')
-  const inconclusive = run.expectations.filter(it => it.state === 'unknown')
-  const totalText = plural(run.expectations.length, 'expectation')
-  if (failed.length > 0) return toView('missed', `${failed.length} of ${totalText} failed.`, failed[0]?.evidence)
-  if (failure !== undefined)
-    return toView('unknown', 'The scenario did not finish.', `${failure.charAt(0).toUpperCase()}${failure.slice(1)}.`)
-  if (inconclusive.length > 0)
-    return toView(
-      'unknown',
-      `${inconclusive.length} of ${totalText} ${inconclusive.length === 1 ? 'is' : 'are'} inconclusive.`,
-      inconclusive[0]?.evidence,
-    )
-  return toView('met', run.expectations.length === 1 ? 'The expectation passed.' : `All ${totalText} passed.`)
+  if (run.phase !== 'ended') return { ...run, outcome: null, headline: describeProgress(run, isWaiting), report: null }
+  const { outcome, headline } = summarizeExpectations(run.expectations, failure)
+  return { ...run, outcome, headline, report: null }
+}
+
+function describeProgress({ phase, faults }: Run, isWaiting: boolean): Headline {
+  if (phase === 'preparing') return createHeadline('Preparing the scenario…')
+  if (phase === 'judging') return createHeadline('The faults are over.', 'Waiting for the applications to catch up.')
+  const activeFault = faults.findLast(it => it.state === 'on')
+  if (activeFault !== undefined) return createHeadline(activeFault.sentence)
+  return createHeadline('No fault is active.', isWaiting ? 'Waiting for the applications to process records.' : '')
+}
+
+/** A failed expectation fails the run, even if the run did not finish. The run passes only if it finished and nothing is inconclusive. */
+function summarizeExpectations(
+  expectations: Run['expectations'],
+  failure: string | undefined,
+): Pick<ScenarioRunView, 'outcome' | 'headline'> {
+  const totalText = plural(expectations.length, 'expectation')
+  const failed = expectations.filter(it => it.state === 'missed')
+  if (failed.length > 0)
+    return { outcome: 'missed', headline: createHeadline(`${failed.length} of ${totalText} failed.`, failed[0]?.evidence) }
+  if (failure !== undefined) {
+    const reason = `${failure.charAt(0).toUpperCase()}${failure.slice(1)}.`
+    return { outcome: 'unknown', headline: createHeadline('The scenario did not finish.', reason) }
+  }
+  const inconclusive = expectations.filter(it => it.state === 'unknown')
+  if (inconclusive.length > 0) {
+    const sentence = `${inconclusive.length} of ${totalText} ${inconclusive.length === 1 ? 'is' : 'are'} inconclusive.`
+    return { outcome: 'unknown', headline: createHeadline(sentence, inconclusive[0]?.evidence) }
+  }
+  const sentence = expectations.length === 1 ? 'The expectation passed.' : `All ${totalText} passed.`
+  return { outcome: 'met', headline: createHeadline(sentence) }
 }
 
 export interface Report extends Omit<ScenarioRunView, 'report' | 'phase'> {
@@ -100,6 +107,7 @@ const formatTable = (head: readonly string[], rows: readonly (readonly string[])
 const formatSection = (title: string, text: string): string => (text === '' ? '' : `## ${title}\n\n${text}`)
 const formatList = (lines: readonly string[]): string => lines.map(line => `- ${escapeMarkdown(line)}`).join('\n')
 
+/** Failures are written in capitals, so that they stand out in a table. */
 const describeResult = (state: ExpectationView['state']): string => (state === 'missed' ? 'FAILED' : resultNames[state])
 
 /** A table of how many records the application handled before and after each fault. */
@@ -178,21 +186,22 @@ export function summarizeSuite(scenarios: readonly Report[], notRun: readonly st
 
 /** The reports of the scenarios that did not pass, and then one table of all. */
 export function markdownOfSuite({ scenarios, notRun, skipped }: SuiteReport): string {
-  const rows = scenarios.map(it => [
-    describeResult(it.outcome ?? 'unknown'),
-    it.name ?? it.title,
-    durationText(it.elapsedMs),
-    it.headline.second,
-  ])
+  const rows = [
+    ...scenarios.map(it => [
+      describeResult(it.outcome ?? 'unknown'),
+      it.name ?? it.title,
+      durationText(it.elapsedMs),
+      it.headline.second,
+    ]),
+    ...skipped.map(({ name, reason }) => ['skipped', name, '', reason]),
+    ...notRun.map(name => ['not run', name, '', '']),
+  ]
   const counts = (['met', 'missed', 'unknown'] as const).map(
     outcome => `${scenarios.filter(it => it.outcome === outcome).length} ${resultNames[outcome]}`,
   )
   if (skipped.length > 0) counts.push(`${skipped.length} skipped`)
-  for (const { name, reason } of skipped) rows.push(['skipped', name, '', reason])
-  const summary = [
-    '# Summary',
-    `**${[...counts, ...(notRun.length === 0 ? [] : [`${notRun.length} not run`])].join(', ')}.**`,
-    formatTable(['result', 'scenario', 'time', 'reason'], [...rows, ...notRun.map(name => ['not run', name, '', ''])]),
-  ]
-  return [...scenarios.filter(it => it.outcome !== 'met').map(markdownOf), `${summary.join('\n\n')}\n`].join('\n')
+  if (notRun.length > 0) counts.push(`${notRun.length} not run`)
+  const summary = ['# Summary', `**${counts.join(', ')}.**`, formatTable(['result', 'scenario', 'time', 'reason'], rows)]
+  const detailedReports = scenarios.filter(it => it.outcome !== 'met').map(markdownOf)
+  return [...detailedReports, `${summary.join('\n\n')}\n`].join('\n')
 }

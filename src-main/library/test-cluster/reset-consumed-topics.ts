@@ -44,15 +44,16 @@ export async function resetConsumedTopics(
   const listEndOffsets = ({ present }: TopicToEmpty) => ends.filter(it => it.topic === present.name)
   const topicsToRecreate = topics.filter(hasOtherShape)
   const topicsToKeep = topics.filter(topic => !hasOtherShape(topic))
-  // `startsNewLog` makes the brokers start the logs of a recreated topic at the old end offsets. It is set only during the recreation.
-  const listContinuedOffsets = ({ recreating }: { readonly recreating: readonly TopicToEmpty[] }) =>
-    topics.flatMap(topic =>
-      listEndOffsets(topic).map(it => ({ ...it, startsNewLog: recreating.includes(topic), shareGroupIds: topic.shareGroupIds })),
-    )
-  await sendOffsets(listContinuedOffsets({ recreating: topicsToRecreate }))
+  const continuedOffsets = topics.flatMap(topic =>
+    listEndOffsets(topic).map(it => ({ ...it, startsNewLog: hasOtherShape(topic), shareGroupIds: topic.shareGroupIds })),
+  )
+  // The brokers learn the offsets before any record is deleted. They then serve a consumer with lag from the new log start, instead of
+  // returning OFFSET_OUT_OF_RANGE. With `startsNewLog`, they also begin the logs of a recreated topic at these offsets.
+  await sendOffsets(continuedOffsets)
   await Promise.all(topicsToKeep.map(topic => deleteRecordsAndResetConfigs(client, topic, listEndOffsets(topic))))
   for (const topic of topicsToRecreate) await recreateTopic(client, topic, listEndOffsets(topic))
-  if (topicsToRecreate.length > 0) await sendOffsets(listContinuedOffsets({ recreating: [] }))
+  // Clear `startsNewLog`, so that the logs begin at 0 if a test later recreates the topic itself.
+  if (topicsToRecreate.length > 0) await sendOffsets(continuedOffsets.map(it => ({ ...it, startsNewLog: false })))
 }
 
 type EndOffsets = readonly (TopicPartition & { readonly offset: number })[]
@@ -65,6 +66,7 @@ async function abortOpenTransactions(client: KafkaClient, at: TopicPartition): P
     if (producer.transactionStartOffset >= 0) await abortHangingTransaction(client, at, producer)
 }
 
+/** Deletes all records of a topic, and then replaces its config overrides with the wanted ones. */
 async function deleteRecordsAndResetConfigs(
   client: KafkaClient,
   { present: { name }, wanted }: TopicToEmpty,
@@ -75,6 +77,7 @@ async function deleteRecordsAndResetConfigs(
   // Kafka only deletes records in topics whose cleanup policy is `delete`.
   await alterTopicConfigs(client, name, [{ name: 'cleanup.policy', operation: 'set', value: 'delete' }])
   await deleteBefore(client, ends)
+  // `cleanup.policy` is now overridden too, because of the step above.
   const overriddenNames = new Set(['cleanup.policy', ...overrides.map(config => config.name)])
   const unwantedNames = [...overriddenNames].filter(config => !(config in wantedConfigs))
   await alterTopicConfigs(client, name, [

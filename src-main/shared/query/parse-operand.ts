@@ -1,11 +1,17 @@
 // Parses the operand of a search condition, which is what follows the field and the operator, into a test for the field's values:
 // - `status:NEW,PAID` is a list of values, each of which may have `*` as a wildcard.
 // - `total:10..20` and `total:[10 TO 20]` are ranges, `id:/^A-/` is a regular expression, and `total>100` is a comparison.
-// A comma is ambiguous. It may separate values, group the digits of a number (`1,000`), or be part of a value (`Smith,John`).
-// Where several interpretations are plausible, the test accepts all of them.
-// An item is the text between two commas, split at its wildcards into `Pieces`: `a*b,c` has the items ['a', 'b'] and ['c'].
-// A span is the operand's position in the query, to which an error points. `field.root` is the part of the record that a field belongs
-// to, such as `value` or `offset`.
+//
+// A comma is ambiguous. It may separate values, group the digits of a number, or be part of a value. It is read as follows:
+//   name:Smith,John   "Smith", "John" or "Smith,John"
+//   total:1,500       1, 500 or "1,500", with a hint that 1500 may have been meant
+//   total:1,000       1000 or "1,000", because nobody would write `000` in a list
+//   total!=1,500      none of the values that the colon would match
+//   offset!=1,500     not 1500. After `!=`, the fields that we display with thousands separators take one number.
+//   total>1,500       greater than 1500. After `<`, `>` and `=`, a comma never separates values.
+//
+// An *item* is the text between two commas, split at its wildcards into `Pieces`: `a*b,c` has the items ['a', 'b'] and ['c'].
+// A *span* is the operand's position in the query, to which an error points.
 import { parseSizeBytes } from '../text/amounts.ts'
 import { parseTime } from '../time/parse-time.ts'
 import type { RecordField } from '../fields/record-field.ts'
@@ -22,7 +28,7 @@ const rangeEnd = String.raw`-?(?:\d+|\d{1,3}(?:,\d{3})+)(?:\.\d+)?|\d{4}-\d\d-\d
 const dottedRange = new RegExp(String.raw`^(?<low>${rangeEnd})?\.\.(?<high>${rangeEnd})?$`)
 /** Lucene's `[10 TO 20]`, where a brace instead of a bracket excludes that end. */
 const bracketRange = /(?<open>[[{])(?<low>"[^"]*"|[^\s\]}]+) TO (?<high>"[^"]*"|[^\s\]}]+)(?<close>[\]}])/y
-/** We display these fields with thousands separators, and they are always numbers. */
+/** We display these fields with thousands separators, and they are always numbers. A field's `root` is the first part of its name. */
 const groupedNumberFields = ['offset', 'size', 'producerId', 'timestamp']
 /** As in `1,000` or `12,050`. Such a comma groups the digits of one number, because nobody would write `000` as an item of a list. */
 const zeroPaddedGroup = /,0\d\d/
@@ -77,12 +83,14 @@ function parseValues(cursor: QueryCursor, field: RecordField): ValueTest {
 
 /** Matches any of the items, and the other values that their commas could stand for. */
 function matchList(items: readonly Pieces[], operandText: string): ValueTest {
+  // `ungroupDigits` turns `1,000` into `1000`. It returns undefined unless the text is a number with thousands separators.
   const ungrouped = ungroupDigits(operandText)
   // `total:1,000` matches the text "1,000" and the number 1000.
   if (ungrouped !== undefined && zeroPaddedGroup.test(operandText))
     return matchAnyItem([toLiteralItem(operandText), toLiteralItem(ungrouped)])
   if (items.length === 1) return matchAnyItem(items)
   const nonEmptyItems = items.filter(item => toItemText(item) !== '')
+  // In `a*,b*` and `"a","b"`, the commas are only read as separators.
   const hasQuoteOrWildcard = /["'*]/.test(operandText)
   if (hasQuoteOrWildcard) return matchAnyItem(nonEmptyItems)
   // The comma may also be part of one value, so `name:Smith,John` matches "Smith", "John" and "Smith,John".
@@ -107,13 +115,14 @@ interface RangeEnds {
 
 export function createRange(field: RecordField, ends: RangeEnds, span: QuerySpan): ValueTest {
   const { low = '*', high = '*', excludesLow = false, excludesHigh = false } = ends
+  // If both ends are open, this test remains, so `[* TO *]` matches the records that have the field.
   const tests: ValueTest[] = [{ kind: 'exists' }]
   if (low !== '*') tests.push(createComparison(field, excludesLow ? '>' : '>=', low, span))
   if (high !== '*') tests.push(createComparison(field, excludesHigh ? '<' : '<=', high, span))
   return { kind: 'all', tests }
 }
 
-/** The values after `!=`. As after a colon, a comma may separate them, group digits, or be part of one value. */
+/** Returns the values that `!=` excludes. This follows `matchList`, except that there are no wildcards, and that `isOneNumber` applies. */
 function listExcluded(field: RecordField, operandText: string, items: readonly string[]): readonly string[] {
   const ungrouped = ungroupDigits(operandText)
   if (items.length === 1) return items
@@ -127,9 +136,13 @@ function listExcluded(field: RecordField, operandText: string, items: readonly s
 const isOneNumber = (field: RecordField, operandText: string): boolean =>
   groupedNumberFields.includes(field.root) || zeroPaddedGroup.test(operandText)
 
-/** Returns a hint for the user if an operand such as `1,500` is read as a list, but may have been meant as one number. */
+/**
+ * Returns a hint for the user if an operand such as `1,500` is read as a list, but may have been meant as one number. `fieldAndOperator` is
+ * the text before the operand, such as `total:` or `total!=`.
+ */
 export function describeAmbiguousList(field: RecordField, fieldAndOperator: string, operandText: string): string | undefined {
   const ungrouped = ungroupDigits(operandText)
+  // `partition:1,200` and `code:01,200` are clearly lists, and `total:1,000` is clearly one number.
   const isNeverGrouped = field.root === 'partition' || field.root === 'leaderEpoch'
   const hasLeadingZero = /^-?0/.test(operandText)
   const hasOnlyOneReading = isNeverGrouped || hasLeadingZero || zeroPaddedGroup.test(operandText)

@@ -37,6 +37,7 @@ export function removeScript(text: string): string {
   const { script, tokens } = parseQuery(text)
   if (script === null) return text.trim()
   const lastToken = tokens.findLast(token => token.to <= script.from)
+  // In `status=failed AND js: …`, the AND is removed along with the script.
   const endsWithAnd = lastToken?.kind === 'keyword' && text.slice(lastToken.from, lastToken.to) === 'AND'
   return text.slice(0, endsWithAnd ? lastToken.from : script.from).trim()
 }
@@ -61,6 +62,7 @@ export function normalizeField(token: string): string {
 
 /** Replaces a field in all conditions of a query, however it is spelled there. */
 export function replaceField(text: string, field: string, replacement: string): string {
+  // The tokens are replaced from right to left, so that the positions of the remaining ones stay valid.
   return parseQuery(text)
     .tokens.filter(({ kind, from, to }) => kind === 'field' && normalizeField(text.slice(from, to)) === field)
     .reduceRight((result, { from, to }) => result.slice(0, from) + replacement + result.slice(to), text)
@@ -86,6 +88,7 @@ function formatWord(word: string): string {
 
 export const escapeRegExp = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`)
 
+/** The fields of a query that make up each part of a record. `headers` has the names of the headers, and `header.*` their values. */
 const scopeFields = { key: ['key'], value: ['value'], headers: ['headers', 'header.*'] } as const
 
 function formatScopedTerm(scope: Exclude<SearchScope, 'any'>, operand: string): string {
@@ -100,40 +103,28 @@ export interface QueryDraft {
   readonly caseSensitive: boolean
 }
 
+type FilterOfKind<Kind extends Filter['kind']> = Extract<Filter, { kind: Kind }>
+
 /**
  * Rewrites a filter from a link or a saved search of an earlier release as a query. Returns undefined for those that no query can express.
  */
 export function filterToQuery(filter: Filter): QueryDraft | undefined {
   const caseSensitive = 'caseSensitive' in filter && filter.caseSensitive === true
-  const draft = (text: string): QueryDraft => ({ text, caseSensitive })
   switch (filter.kind) {
     case 'query':
-      return draft(filter.text)
+      return { text: filter.text, caseSensitive }
     case 'text': {
-      const scope = filter.in ?? 'any'
-      if (filter.isWhole === true && scope === 'any') return undefined
-      if (filter.isWhole === true && scope !== 'any') return draft(formatScopedTerm(scope, formatOperand(filter.text)))
-      const words = filter.byWords === true ? splitWords(filter.text) : [filter.text]
-      return draft(
-        words.map(word => (scope === 'any' ? formatWord(word) : formatScopedTerm(scope, formatContains(word)))).join(' '),
-      )
+      const text = formatTextFilter(filter)
+      return text === undefined ? undefined : { text, caseSensitive }
     }
-    case 'regex': {
-      // Escapes the slashes that are not escaped yet.
-      const literal = `/${filter.pattern.replaceAll(/\\.|\//gs, part => (part === '/' ? '\\/' : part))}/`
-      return draft(filter.in === undefined || filter.in === 'any' ? literal : formatScopedTerm(filter.in, literal))
-    }
-    case 'header': {
-      const field = formatField({ root: 'header', name: filter.name })
-      const value = filter.value ?? ''
-      const hasValue = value !== ''
-      const text = hasValue ? `${field}:${formatContains(value)}` : `headers=${formatOperand(filter.name)}`
-      return { text, caseSensitive: hasValue }
-    }
+    case 'regex':
+      return { text: formatRegexFilter(filter), caseSensitive }
+    case 'header':
+      return headerToQuery(filter)
     case 'path':
       return pathToQuery(filter)
     case 'javascript':
-      return draft(`js: ${filter.expression}`)
+      return { text: `js: ${filter.expression}`, caseSensitive }
     case 'key':
       return { text: `key:${formatOperand(filter.text)}`, caseSensitive: true }
     case 'exactKey':
@@ -143,14 +134,48 @@ export function filterToQuery(filter: Filter): QueryDraft | undefined {
   }
 }
 
-function pathToQuery({ path, operator, operand = '' }: Extract<Filter, { kind: 'path' }>): QueryDraft | undefined {
+/**
+ * A text filter searches one part of the record (its scope), or `any` part. With `isWhole`, the part must equal the text instead of
+ * containing it. With `byWords`, each word is searched for separately. Example: `Ada` in the key becomes `key:*Ada*`.
+ */
+function formatTextFilter({ text, in: scope = 'any', isWhole, byWords }: FilterOfKind<'text'>): string | undefined {
+  // A query can only test for equality in a named field.
+  if (isWhole === true) return scope === 'any' ? undefined : formatScopedTerm(scope, formatOperand(text))
+  const words = byWords === true ? splitWords(text) : [text]
+  const terms = words.map(word => (scope === 'any' ? formatWord(word) : formatScopedTerm(scope, formatContains(word))))
+  return terms.join(' ')
+}
+
+const escapeSequenceOrSlash = /\\.|\//gs
+
+/** Example: the pattern `a/b` in the key becomes `key:/a\/b/`. */
+function formatRegexFilter({ pattern, in: scope = 'any' }: FilterOfKind<'regex'>): string {
+  // Existing escape sequences are matched too, so that a slash that is already escaped stays as it is.
+  const escapedPattern = pattern.replaceAll(escapeSequenceOrSlash, match => (match === '/' ? '\\/' : match))
+  const literal = `/${escapedPattern}/`
+  return scope === 'any' ? literal : formatScopedTerm(scope, literal)
+}
+
+/** A header filter requires a header with this name. If the filter has a value, the header must contain it, in the same letter case. */
+function headerToQuery({ name, value }: FilterOfKind<'header'>): QueryDraft {
+  const containedText = value ?? ''
+  // In a query, the field `headers` stands for the names of the headers.
+  if (containedText === '') return { text: `headers=${formatOperand(name)}`, caseSensitive: false }
+  return { text: `${formatField({ root: 'header', name })}:${formatContains(containedText)}`, caseSensitive: true }
+}
+
+/** A path filter tests one field of a JSON value, such as `lines[0].price`. Its operator `contains` is case sensitive. */
+function pathToQuery({ path, operator, operand = '' }: FilterOfKind<'path'>): QueryDraft | undefined {
   const steps = tryParsePath(path)
-  if (typeof steps === 'number' || steps.length === 0) return undefined
+  const isSyntaxError = typeof steps === 'number'
+  if (isSyntaxError || steps.length === 0) return undefined
   // These paths are relative to the record's value. In `value.id`, `value` may mean the value itself or a field in it, so both are tried.
   const paths = steps[0] === 'value' && steps.length > 1 ? [steps.slice(1), steps] : [steps]
+  const acceptsAnyValue = operator === 'exists' || (operator === 'contains' && operand === '')
   const terms = paths.flatMap(pathSteps => {
     const field = formatField({ root: 'value', steps: pathSteps })
-    if (operator === 'exists' || (operator === 'contains' && operand === '')) return [`${field}:*`, `${field}=null`]
+    // In a query, `field:*` does not match null, so that needs a term of its own.
+    if (acceptsAnyValue) return [`${field}:*`, `${field}=null`]
     return operator === 'contains' ? `${field}:${formatContains(operand)}` : `${field}${operator}${formatOperand(operand)}`
   })
   return { text: terms.join(' OR '), caseSensitive: operator === 'contains' }

@@ -1,10 +1,15 @@
-// Masks the records of one topic. This is the second of two passes. The first, the "survey", has built a tree with a `FieldNode` for each
-// field. A node says whether its field is masked (`isMasked`), and has the user's explicit `rule` for it, if there is one.
-// `survey.parts` decodes a record's "parts": its key, value and headers. It walks their fields, calls the `visit…` methods below for every
-// value, and writes back the replacements. A value that is not masked is "kept". If a part cannot be masked, the walk throws `Unmaskable`.
-// A record may be walked more than once:
-// - If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces the "copy" of `Ada` in `error`.
-// - If a part cannot be masked, the record is either skipped, or masked again with a "placeholder" (filler bytes) for that part.
+// Masks the records of one topic, by replacing private values with pseudonyms. A value that is not masked is "kept".
+// This is the second of two passes. The first, the `survey`, has built a tree with a `FieldNode` for each field. `node.isMasked` says
+// whether that field is masked.
+//
+// This class does not parse records itself. `#walk` hands a record to the survey's parser, which decodes the key, value and headers (the
+// record's "parts"). The parser calls back into the `visit…` methods below for every value, and writes their results into the record.
+//
+// Most records are walked once. There are two reasons to walk a record again:
+// - A kept field repeats a masked value. If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces
+//   the "copy" of `Ada` in `error`.
+// - A part cannot be masked (`Unmaskable`), as with truncated JSON. Unless the user has chosen to skip such records, another attempt
+//   replaces that part with a "placeholder", which consists of filler bytes.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { findCopies, type MaskedValue } from './copies.ts'
@@ -57,7 +62,7 @@ export class TopicMasker implements FieldVisitor {
   isPreview = false
 
   // The following fields describe the current record.
-  /** What has happened to each of its values. */
+  /** Each of its values with its replacement, if any. The report, the preview and the search for copies all use this list. */
   #outcomes: MaskingOutcome[] = []
   /** Set while a record is walked a second time, because its kept fields contain these masked values. */
   #copiedValues: readonly MaskedValue[] = []
@@ -90,18 +95,13 @@ export class TopicMasker implements FieldVisitor {
   mask(record: RecordParts, partition: number): RecordParts | Unmaskable {
     this.#timestampMs = record.timestampMs ?? noTimestamp
     this.#usesPlaceholders = false
-    let masked = this.#maskWithCopies(record)
-    if (masked instanceof Unmaskable) {
-      if (this.#treatment.unmaskable === 'skip') {
-        this.#outcomes = []
-        this.#counter.countSkipped(record.key, masked)
-        return masked
-      }
-      // Try again. The parts that fail now become placeholders, so this attempt cannot fail.
-      this.#usesPlaceholders = true
-      masked = this.#maskWithCopies(record) as RecordParts
-      this.#counter.countPlaceholders(this.#placeholderReasons)
+    const firstAttempt = this.#maskWithCopies(record)
+    if (firstAttempt instanceof Unmaskable && this.#treatment.unmaskable === 'skip') {
+      this.#outcomes = []
+      this.#counter.countSkipped(record.key, firstAttempt)
+      return firstAttempt
     }
+    const masked = firstAttempt instanceof Unmaskable ? this.#maskWithPlaceholders(record) : firstAttempt
     this.#counter.countRecord(this.#outcomes, this.#removedFields, this.#hasPlainText)
     // Release the outcomes, because they point into the fetch response and would keep it in memory.
     if (!this.isPreview) this.#outcomes = []
@@ -138,10 +138,7 @@ export class TopicMasker implements FieldVisitor {
 
   /** Returns the replacement of a decoded value, or undefined to keep it. `constraint` is what a JSON Schema demands of the value. */
   visitValue(node: FieldNode, before: string, type: LeafType, constraint?: Constraint): string | undefined {
-    const isMasked = node.isMasked
-      ? mustMaskValue(node, before, this.#safeFields, this.#copiedValues)
-      : this.#usesPlaceholders && mayRevealUndecodedPart(node, before, type)
-    const after = isMasked
+    const after = this.#mustMask(node, before, type)
       ? this.#findValidPseudonym(node, before, type, constraint)
       : replaceCopiesInKeptValue(node, before, type, this.#copiedValues)
     this.#outcomes.push({ isDecoded: true, node, before, after, type })
@@ -178,6 +175,8 @@ export class TopicMasker implements FieldVisitor {
     this.#outcomes.push({ isDecoded: true, node, before, after: undefined, type: 'opaque' })
   }
 
+  // The parser reports a few more things about the record with the `note…` methods.
+
   noteSchemaHeader(node: FieldNode): void {
     this.#outcomes.push({ isDecoded: true, node, before: '', after: undefined, type: 'schema id' })
   }
@@ -188,6 +187,22 @@ export class TopicMasker implements FieldVisitor {
 
   notePlainText(): void {
     this.#hasPlainText = true
+  }
+
+  /** Usually the field decides whether a value is masked, but there is an exception in each direction. */
+  #mustMask(node: FieldNode, text: string, type: LeafType): boolean {
+    // In a masked field, a value that looks safe may be kept.
+    if (node.isMasked) return mustMaskValue(node, text, this.#safeFields, this.#copiedValues)
+    // A kept field may quote a part that has become a placeholder. That part was not decoded, so its copies cannot be searched for.
+    return this.#usesPlaceholders && mayRevealUndecodedPart(node, text, type)
+  }
+
+  /** The second attempt at a record. The parts that fail now become placeholders, so this attempt cannot fail. */
+  #maskWithPlaceholders(record: RecordParts): RecordParts {
+    this.#usesPlaceholders = true
+    const masked = this.#maskWithCopies(record) as RecordParts
+    this.#counter.countPlaceholders(this.#placeholderReasons)
+    return masked
   }
 
   /** Masks the record, and does so a second time if its kept fields turn out to contain masked values. */
@@ -205,6 +220,7 @@ export class TopicMasker implements FieldVisitor {
     this.#removedFields = 0
     this.#hasPlainText = false
     const { tree, parts } = this.survey
+    // Without placeholders, the parser throws at the first part that cannot be masked. `orUnmaskable` returns that error instead.
     if (!this.#usesPlaceholders) return orUnmaskable(() => tree.visit(this, root => parts.walk(record, root, this.#shiftDays)))
     const options = { parts, pseudonyms: this.#pseudonyms, shiftDays: this.#shiftDays, outcomes: this.#outcomes }
     const { masked, reasons } = tree.visit(this, root => walkWithPlaceholders(record, root, options))

@@ -10,6 +10,7 @@ import { texts } from './texts.ts'
 
 const words = texts.editor
 
+/** These settings come first in the text, and are left out of the form's groups of fields. */
 const identityFields = ['name', 'connector.class']
 
 /** Formats a config as the JSON that the Connect REST API accepts for updating a connector. */
@@ -40,7 +41,8 @@ const leadingCommentsPattern = /^(?:\s*(?:#|\/\/).*\r?\n)*\s*/
 export function parseConnectorConfig(pasted: string): ParsedConfig {
   const text = markdownFencePattern.exec(pasted)?.[1] ?? pasted
   const json = text.replace(leadingCommentsPattern, '')
-  if (!/^[{[]/.test(json)) return parsePropertiesConfig(text)
+  const startsLikeJson = /^[{[]/.test(json)
+  if (!startsLikeJson) return parsePropertiesConfig(text)
   try {
     // Parse the unmodified text first, so that syntax errors report the right position.
     if (!isObject(JSON.parse(json))) return { problem: words.notObject }
@@ -51,18 +53,26 @@ export function parseConnectorConfig(pasted: string): ParsedConfig {
   }
 }
 
-function parseJsonConfig(root: Record<string, unknown>): ParsedConfig {
-  // `tasks` and `type` are ignored, so that a worker's description of a connector can be pasted.
-  const { name, config, initial_state: requestedState, tasks: _tasks, type: _type, ...unknownFields } = root
-  const { initial_state: _state, ...flatSettings } = root
-  const [strayField] = Object.keys(unknownFields)
-  if (isObject(config) && strayField !== undefined) return { problem: words.outsideConfig(strayField) }
-  const parsed = toFlatConfig(isObject(config) ? { name, ...config } : flatSettings)
+/** The settings are either nested under `config`, or at the top level. In both cases, `initial_state` is not a setting. */
+function parseJsonConfig({ initial_state: requestedState, ...root }: Record<string, unknown>): ParsedConfig {
+  const { config } = root
+  const parsed = isObject(config) ? parseNestedConfig(root, config) : toFlatConfig(root)
   if ('problem' in parsed || requestedState === undefined || requestedState === null) return parsed
   const initialState = initialStates.find(it => typeof requestedState === 'string' && it === requestedState.toUpperCase())
   return initialState === undefined ? { problem: words.unknownState } : { ...parsed, initialState }
 }
 
+/** `tasks` and `type` are allowed but ignored, so that a worker's description of a connector can be pasted. */
+const fieldsOfNestedFormat = ['name', 'config', 'tasks', 'type']
+
+/** Parses `{"name": …, "config": {…}}`. A setting outside `config` is reported as a problem. */
+function parseNestedConfig(root: Record<string, unknown>, config: object): ParsedConfig {
+  const strayField = Object.keys(root).find(field => !fieldsOfNestedFormat.includes(field))
+  if (strayField !== undefined) return { problem: words.outsideConfig(strayField) }
+  return toFlatConfig({ name: root['name'], ...config })
+}
+
+/** Converts the values to strings, and drops the nulls. An object or an array is a problem. */
 function toFlatConfig(settings: object): ParsedConfig {
   const entries = Object.entries(settings).filter(([, value]) => value !== null && value !== undefined)
   const nested = entries.find(([, value]) => typeof value === 'object')
@@ -108,7 +118,10 @@ export interface ConfigFieldFilter {
   readonly showsAll: boolean
 }
 
-/** Groups the form's fields, starting with the plugin's own. Settings that the worker does not describe come last. */
+/**
+ * Groups the form's fields. `fields` are the settings that the Connect worker describes. Those without a group count as the plugin's own,
+ * and come first. Settings that the user has set, but the worker does not describe, come last.
+ */
 export function groupFields(fields: readonly ConnectorField[], filter: ConfigFieldFilter): [string, ConnectorField[]][] {
   const describedNames = new Set(fields.map(({ name }) => name))
   const allFields = [

@@ -1,3 +1,8 @@
+// The state of the Messages view, which lists the records of a topic. Its rows are produced in two steps:
+// 1. `useRowSource` loads them from one of three sources. `scan` is a search that the user has submitted, `live` streams new records, and
+//    otherwise `pager` reads the topic page by page. `scan` and `live` are null while they are not in use.
+// 2. `useNarrowedRows` filters the loaded rows by the text that the user has typed into the query box, but has not submitted yet.
+// So there can be two filters at once: the submitted one and the typed one. `searching` is the state of the query box.
 import { useEffect, useMemo, useState, type ReactNode } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import type { ShowStats } from '../../common/records/stats-target.ts'
@@ -17,14 +22,6 @@ import { texts } from './texts.ts'
 import { type RowSource, useRowSource } from './reading/use-row-source.ts'
 import { type TopicPageState, useSavedChoices } from './reading/use-saved-choices.ts'
 import { type OnInspect, useInspectorReset, useSelectedMatch, useSelection } from './use-selected-record.ts'
-
-/**
- * The state of the Messages view. It loads rows, narrows them down by the query text that is typed but not submitted yet, tracks
- * the selected record, and saves the user's choices in the URL and for the tab.
- *
- * Rows come from one of three sources: `scan` is a submitted search, `live` streams new records, and `pager` reads the topic page by
- * page. `scan` and `live` are null while they are not in use. `searching` is the state of the query box.
- */
 
 export interface SidePane {
   /** The matches that the inspector highlights. */
@@ -47,16 +44,19 @@ export function useMessages(props: MessagesViewProps, initialState: TabState) {
   const source = useRowSource(props, initialState)
   const { context, searching, pager, isPaging, loadedRows, unsubmittedText, scan } = source
   const narrowed = useNarrowedRows(source)
-  useCodeNotice(props.shown)
+  // `props.shown` is the view's state from the URL, such as its query.
+  useIgnoredCodeNotice(props.shown)
   const canFollowNewRecords = isPaging && context.start.kind === 'newest' && unsubmittedText.trim() === ''
   // Following keeps the list at the newest record, until the user scrolls away.
   const following = useFollowing(pager, canFollowNewRecords)
   const formats = useFormats(loadedRows)
   const { selected, select } = useSelection(props.onInspect, initialState, source)
+  // `addTerm` extends the query, for the actions "Filter by this" and "Exclude".
   const { addTerm, isSelectedMatch } = useSelectedMatch(searching, selected, narrowed.rows)
   const listFilter = combineFilters([scan?.request.filter ?? null, narrowed.typedFilter])
   // The inspector is the side pane that shows the selected record. It is closed if a new filter excludes that record.
   useInspectorReset(props.onInspect, listFilter, isSelectedMatch)
+  // Saves the user's choices in the URL and for the tab. The list calls `onTopRow`, so that its scroll position is saved too.
   const { urlState, onTopRow } = useSavedChoices(props, source, { selected, isFollowing: following.isFollowing })
   return {
     ...source,
@@ -82,7 +82,8 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
     () => draftToFilter({ text: unsubmittedText, caseSensitive }, { timeZone }),
     [unsubmittedText, caseSensitive, timeZone],
   )
-  const matching = useMatchingRows(context, loadedRows, typedFilter, live !== null)
+  const isLive = live !== null
+  const matching = useMatchingRows(context, loadedRows, typedFilter, isLive)
   // The submitted query runs either as a scan or in the live stream, and each reports how it understood the query.
   const explainSubmittedQuery = () => (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
   const filterToHighlight = typedFilter ?? submittedFilter
@@ -93,14 +94,14 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
     typedFilter,
     /** Everything that selects the rows, for exports and copies. */
     rowFilter: combineFilters([submittedFilter, typedFilter]),
-    /** How the query was understood, for the hints below the query box. */
+    /** How the typed query, or else the submitted one, was understood. It provides the hints below the query box. */
     explanation: matching.explanation ?? explainSubmittedQuery(),
     highlight,
   }
 }
 
 /** Tells the user if the query in the link that opened the view contained JavaScript. Code from a link is never run. */
-function useCodeNotice(stateFromLink: MessagesShown | undefined): void {
+function useIgnoredCodeNotice(stateFromLink: MessagesShown | undefined): void {
   const [hasIgnoredCode] = useState(() => hasCode(stateFromLink?.query) || hasCode(stateFromLink?.draft))
   useEffect(() => {
     if (hasIgnoredCode) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })

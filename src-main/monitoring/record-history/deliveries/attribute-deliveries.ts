@@ -1,11 +1,11 @@
 // A record's history shows which groups received it. This file decides which of the Fetch responses that contained the record went to
-// a given group. A Fetch request names no group, so proof must come from elsewhere:
-// 1. A ShareFetch request does name its share group.
-// 2. `match-consumers.ts` has tied the connection to one of the group's consumers.
-// 3. The client that received the record later committed past it (`proof-by-commit.ts`).
-// A response that may have gone to the group without such proof is unattributed. The history lists it as "possibly delivered".
-// `record.traffic` has what the brokers saw of the record's partition: the responses with the record, and the members that owned it.
-// A response's `fetcher` is the connection on which it was sent. A connection's `share` is null unless it sends ShareFetch requests.
+// a given group. A Fetch request names no group, so there are only three kinds of proof:
+// 1. The request was a ShareFetch, which does name its share group.
+// 2. The connection is *matched*: `match-consumers.ts` has tied it to one of the group's consumers.
+// 3. The connection is unmatched, but its client later committed past the record for the group (`proof-by-commit.ts`).
+// A response that may have gone to the group without such proof is *unattributed*. The history lists it as "possibly delivered".
+//
+// `record.traffic` has what the brokers saw of the record's partition. In it, a `fetcher` is a connection that fetched the partition.
 import type { Period } from '../../../../broker-core/traffic/record-history/offset-runs.ts'
 import { isBrokerbenchClient } from '../../diagnosis/libraries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
@@ -38,26 +38,47 @@ export interface DeliveryAttribution {
 /** Decides which responses with the record went to a group. */
 export function attributeDeliveries(record: ObservedRecord, state: GroupState): DeliveryAttribution {
   const { responses } = record.traffic
+  // A connection's `share` is null unless it sends ShareFetch requests.
   const shareResponses = responses.filter(it => it.fetcher.share?.groupId === state.group)
-  const consumerAttributions = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
-  const deliveries = [
-    ...shareResponses.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null })),
-    ...consumerAttributions.flatMap(it => it.attributed),
-  ]
-  // The responses on connections that belong to no known consumer, but may be the group's.
-  const unmatched = responses.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
-  // A commit is needed as proof only if nothing else shows that the group received the record.
-  const provenByCommit = deliveries.length === 0 ? proveByCommit(record, state, unmatched) : []
-  // The commit proves that one of these responses went to the group, but not which. So they are merged into one delivery.
-  const [firstProven] = provenByCommit
-  if (firstProven !== undefined) {
-    const mergedResponse = mergeIndistinguishable(firstProven, provenByCommit)
-    deliveries.push(withMember(record, state.group, mergedResponse, { connectionOpener: null }))
-  }
+  const shareDeliveries = shareResponses.map(it => ({ ...it, member: null, memberId: it.fetcher.share?.memberId ?? null }))
+  const byConsumer = listConsumers(record, state.group).map(it => attributeToConsumer(record, it))
+  const directDeliveries: GroupDelivery[] = [...shareDeliveries, ...byConsumer.flatMap(it => it.attributed)]
+
+  const unmatchedResponses = responses.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
+  // A commit shows only that the group received the record at least once. If a delivery is already known, it proves nothing more.
+  const byCommit =
+    directDeliveries.length === 0 ? attributeByCommit(record, state, unmatchedResponses) : attributeNone(unmatchedResponses)
   return {
-    attributed: deliveries.sort((one, other) => one.time.fromMs - other.time.fromMs),
-    unattributed: [...consumerAttributions.flatMap(it => it.unattributed), ...unmatched.filter(it => it !== firstProven)],
-    listedResponses: [...shareResponses, ...consumerAttributions.flatMap(it => it.listedResponses), ...unmatched],
+    attributed: [...directDeliveries, ...byCommit.attributed].sort((one, other) => one.time.fromMs - other.time.fromMs),
+    unattributed: [...byConsumer.flatMap(it => it.unattributed), ...byCommit.unattributed],
+    listedResponses: [...shareResponses, ...byConsumer.flatMap(it => it.listedResponses), ...byCommit.listedResponses],
+  }
+}
+
+const attributeNone = (responses: readonly RecordResponse[]): DeliveryAttribution => ({
+  attributed: [],
+  unattributed: responses,
+  listedResponses: responses,
+})
+
+/**
+ * Attributes at most one of the responses on unmatched connections. If the committing client was sent the record three times, its commit
+ * proves that one of those responses went to the group, but not which. The result is then one delivery, and two unattributed responses.
+ */
+function attributeByCommit(
+  record: ObservedRecord,
+  state: GroupState,
+  unmatchedResponses: readonly RecordResponse[],
+): DeliveryAttribution {
+  const responsesBeforeCommit = proveByCommit(record, state, unmatchedResponses)
+  const [firstResponse] = responsesBeforeCommit
+  if (firstResponse === undefined) return attributeNone(unmatchedResponses)
+  const mergedResponse = mergeIndistinguishable(firstResponse, responsesBeforeCommit)
+  return {
+    attributed: [withMember(record, state.group, mergedResponse, { connectionOpener: null })],
+    // The delivery takes the place of the first response.
+    unattributed: unmatchedResponses.filter(it => it !== firstResponse),
+    listedResponses: unmatchedResponses,
   }
 }
 
@@ -74,7 +95,7 @@ function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): D
   const listedResponses = responsesByCandidate.flat()
   const areCandidatesAlike =
     responsesByCandidate.every(it => it.length === firstCandidateResponses.length) && haveSameIsolationLevel(listedResponses)
-  if (!areCandidatesAlike) return { attributed: [], unattributed: listedResponses, listedResponses }
+  if (!areCandidatesAlike) return attributeNone(listedResponses)
   // The consumer's n-th delivery is the n-th response of one of the candidates.
   const attributed = firstCandidateResponses.map((response, index) => {
     const nthResponses = responsesByCandidate.flatMap(it => it[index] ?? [])
@@ -85,8 +106,8 @@ function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): D
 }
 
 /**
- * Merges responses of which exactly one went to the group. The result's period covers them all, and it claims only what is known of them
- * all. Its other fields are those of `first`, which is also in `alike`.
+ * Merges responses that could each be the one that went to the group. The result's period covers them all, and it claims only what is
+ * known of them all. Its other fields are those of `first`, which is also in `alike`.
  */
 const mergeIndistinguishable = (first: RecordResponse, alike: readonly RecordResponse[]): RecordResponse => ({
   ...first,
@@ -116,6 +137,7 @@ function withMember(
   const owners = listPartitionOwners(record, groupId, response.time).filter(it => it.client.key === response.fetcher.client.key)
   const certainMember = findCertainReceiver(owners, connectionOpener)
   if (certainMember !== undefined) return { ...response, member: certainMember, memberId: certainMember.memberId }
+  // `member` is only the best guess here, so `memberId` stays null.
   return { ...response, member: owners.at(-1) ?? connectionOpener, memberId: null }
 }
 
@@ -128,26 +150,29 @@ function findCertainReceiver(
   return owners.length === 1 ? owners[0] : undefined
 }
 
-/** Whether a connection that is not tied to any known consumer may have been fetching for the group at this time. */
+/** Whether a connection is unmatched, and may have been fetching for the group at this time. */
 export function mayFetchForGroup(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
-  const isAlreadyAttributed = fetcher.share !== null || record.matchedConnections.has(fetcher)
-  if (isAlreadyAttributed || areOwnersConnectedElsewhere(record, state.group, fetcher, time)) return false
-  return hasClientIdOfMember(record, state.group, fetcher, time) || mayOtherClientFetchForGroup(record, state, fetcher)
+  const hasKnownGroup = fetcher.share !== null || record.matchedConnections.has(fetcher)
+  if (hasKnownGroup) return false
+  if (areOwnersConnectedElsewhere(record, state.group, fetcher, time)) return false
+  if (hasClientIdOfMember(record, state.group, fetcher, time)) return true
+  return mayOtherClientFetchForGroup(record, state, fetcher)
 }
 
 /** Whether a client whose id matches none of the known members may still be fetching for the group. */
 function mayOtherClientFetchForGroup(record: ObservedRecord, state: GroupState, fetcher: FetchConnection): boolean {
-  const { traffic, evidence } = record
-  // Each link ties the client to a group. `link.evidence` says how that is known.
-  const links = traffic.applications.listGroups(fetcher.client.key)
+  const { knowsAllMembers } = record.evidence.observed
+  // Each link ties the client to a group. Its `evidence` says how that is known, for example from a commit for that group.
+  const links = record.traffic.applications.listGroups(fetcher.client.key)
   const commitsWithoutJoining = links.some(it => it.groupId === state.group && it.evidence === 'commit')
   if (commitsWithoutJoining) return true
   // A `sibling` is a helper client of Kafka Streams, such as its restore consumer or global consumer. These never fetch for a group.
   const isStreamsHelperClient = links.some(it => it.evidence === 'sibling')
   if (isStreamsHelperClient) return false
-  // Any other client may be a member that the brokers have forgotten, or may have fetched on the group's behalf.
-  const mayBeForgottenMember = !evidence.observed.knowsAllMembers
-  return mayBeForgottenMember || isCommittedWithoutFetching(record, state)
+  // If a broker has exited, or has evicted entries from its table of members, the client may be one of the members that were lost.
+  if (!knowsAllMembers) return true
+  // The client is not a member. It can only have fetched on the group's behalf.
+  return isCommittedWithoutFetching(record, state)
 }
 
 /** Whether the group had a member with the connection's client id, at some time between the connection's first Fetch and `time`. */

@@ -1,4 +1,4 @@
-import { useState, useEffect } from 'react'
+import { useState, useEffect, type Dispatch, type SetStateAction } from 'react'
 import { useCall } from '../../../bridge/use-call.ts'
 import type { RecordId } from '../../../common/records/compare-pair.ts'
 import { showKeyHistory, useKeyHistory } from '../../../common/records/key-history.ts'
@@ -46,7 +46,7 @@ function HistoryDialog({ record }: { readonly record: RecordId }) {
 }
 
 function History({ record, valueDecoder }: { readonly record: RecordId; readonly valueDecoder: DecoderChoice }) {
-  const { versions, done: searchedFraction, failure, coverage } = useKeyVersions(record, valueDecoder)
+  const { versions, searchedFraction, failure, coverage } = useKeyVersions(record, valueDecoder)
   const [chosenOffset, setChosenOffset] = useState(record.offset)
   const states = versionStates(versions, useCompactionState(record))
   const chosenIndex = versions.findIndex(({ offset }) => offset === chosenOffset)
@@ -78,6 +78,7 @@ function History({ record, valueDecoder }: { readonly record: RecordId; readonly
       </div>
       <div>
         {isFirstVersion && <p className="muted">{words.first}</p>}
+        {/* If no previous version has been found, the chosen one is shown on both sides. */}
         <RecordDiff
           key={`${previousVersion?.offset} ${chosenOffset}`}
           left={{ ...record, offset: previousVersion?.offset ?? chosenOffset }}
@@ -88,11 +89,23 @@ function History({ record, valueDecoder }: { readonly record: RecordId; readonly
   )
 }
 
+/** Returns whether the topic is compacted, and the base offset of the active segment (`activeFrom`), which compaction leaves alone. */
 function useCompactionState({ connection, topic, partition }: RecordId) {
   const config = useCall('topics.config', { connection, topic }).data
   const storage = useCall('storage.partition', { connection, topic, partition }).data
   const policy = config?.find(({ name }) => name === 'cleanup.policy')?.value ?? ''
   return { isCompacted: policy.includes('compact'), activeFrom: activeFrom(storage) }
+}
+
+/**
+ * The colour of each state. `superseded` is an older version that the next compaction removes. The other older versions stay for now,
+ * because they are in the active segment (`kept`), or because the topic is not compacted (`replaced`).
+ */
+const stateClasses: Readonly<Record<VersionState, string>> = {
+  latest: 'good',
+  superseded: 'warn',
+  kept: 'faint',
+  replaced: 'faint',
 }
 
 function Version(props: {
@@ -114,7 +127,7 @@ function Version(props: {
         <b className="mono cut">{version.valueText}</b>
         <span className="mono muted">{formatTime(version.timestampMs, timeZone)}</span>
         <span className="faint">{words.offset(version.offset)}</span>
-        <span className={state === 'latest' ? 'good' : state === 'superseded' ? 'warn' : 'faint'}>
+        <span className={stateClasses[state]}>
           {version.isDeletion ? `${words.deleted} · ` : ''}
           {words.states[state]}
         </span>
@@ -129,21 +142,20 @@ interface KeyVersions {
   /** Newest first. */
   readonly versions: readonly KeyVersion[]
   /** The share of the partition that has been searched, from 0 to 1. */
-  readonly done: number
+  readonly searchedFraction: number
   readonly failure: Failure | undefined
   /** Its `gaps` are the offset ranges that could not be read. */
   readonly coverage: Coverage
 }
 
-const initialState: KeyVersions = { versions: [], done: 0, failure: undefined, coverage: fullCoverage }
+const initialState: KeyVersions = { versions: [], searchedFraction: 0, failure: undefined, coverage: fullCoverage }
 
 /** Searches the partition of a record for its key, from the newest record to the oldest. */
 function useKeyVersions(record: RecordId, valueDecoder: DecoderChoice): KeyVersions {
   const [state, setState] = useState(initialState)
   useEffect(() => {
     const abort = new AbortController()
-    const update: UpdateState = computeChanges => setState(before => ({ ...before, ...computeChanges(before) }))
-    searchVersions(record, valueDecoder, abort.signal, update).catch((error: unknown) => {
+    searchVersions(record, valueDecoder, abort.signal, setState).catch((error: unknown) => {
       if (!abort.signal.aborted) setState(before => ({ ...before, failure: failureOf(error) }))
     })
     return () => abort.abort()
@@ -151,17 +163,15 @@ function useKeyVersions(record: RecordId, valueDecoder: DecoderChoice): KeyVersi
   return state
 }
 
-/** Merges the fields that `computeChanges` returns into the state. */
-type UpdateState = (computeChanges: (before: KeyVersions) => Partial<KeyVersions>) => void
-
+/** Reads the record's key, and scans its partition for exactly those bytes. The scan sends matches (`hits`) and progress reports. */
 async function searchVersions(
-  { partition, ...location }: RecordId,
+  record: RecordId,
   valueDecoder: DecoderChoice,
   signal: AbortSignal,
-  update: UpdateState,
+  setState: Dispatch<SetStateAction<KeyVersions>>,
 ): Promise<void> {
-  const key = base64Of(await readPart({ partition, ...location }, 'key', signal))
-  const { connection, topic } = location
+  const key = base64Of(await readPart(record, 'key', signal))
+  const { connection, topic, partition } = record
   const scan = bridge.stream(
     'records.scan',
     {
@@ -180,10 +190,11 @@ async function searchVersions(
       const found = item.rows
         .filter(row => row.damage === undefined)
         .map(({ offset, timestampMs, value }) => ({ offset, timestampMs, isDeletion: value === null, valueText: value?.text }))
-      update(before => ({ versions: [...before.versions, ...found].sort((a, b) => b.offset - a.offset) }))
+      setState(before => ({ ...before, versions: [...before.versions, ...found].sort((a, b) => b.offset - a.offset) }))
     } else {
       const { offsetsDone, offsetsTotal, coverage } = item
-      update(() => ({ coverage, done: item.kind === 'done' || offsetsTotal === 0 ? 1 : offsetsDone / offsetsTotal }))
+      const isComplete = item.kind === 'done' || offsetsTotal === 0
+      setState(before => ({ ...before, coverage, searchedFraction: isComplete ? 1 : offsetsDone / offsetsTotal }))
     }
   }
 }

@@ -1,3 +1,8 @@
+// The state of the table in the Keys view, which has a row for each key of a topic. The table has two modes: `plain` lists the keys at one
+// point in time, and `compared` shows how they have changed since an earlier one.
+// Fields of a JSON value can have columns of their own. If the user has not chosen any, they are detected in two steps:
+// 1. The first rows are requested without fields. One of them has the value `{"name":"Ada","age":36}`, for example.
+// 2. The fields `name` and `age` are detected in those rows, and the rows are requested again with these two columns.
 import { useState, useMemo } from 'react'
 import type { KeysProgress, KeyState } from '../../../../src-main/contract/views/keys.ts'
 import { isBoolean, isStringList, useRemembered } from '../../../preferences/use-remembered.ts'
@@ -11,12 +16,6 @@ import { isIdentifier } from '../../../../src-main/shared/fields/field-path.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { listFieldPaths } from '../../../../src-main/shared/fields/field-sample.ts'
 import { useKeyColumns } from './use-key-columns.ts'
-
-/**
- * The state of the table in the Keys view. The table either lists the keys at one time (`plain`), or shows how they have changed
- * since an earlier time (`compared`). Unless the user has chosen fields, the fields of a JSON value are detected and each gets a
- * column: `{"name":"Ada","age":36}` is shown in the columns `name` and `age`.
- */
 
 const noFields: string[] = []
 /** Assumed until the table has been measured. */
@@ -55,13 +54,16 @@ export function useKeyList({ request, moments, progress, narrowing: keySearch, m
   // The rows to load: those that are visible, and some around them.
   const [range, setRange] = useState(rangeAround(0, initialVisibleRows))
   const fields = useFields(connection, topic)
+  // `find` is the text that a key must contain.
   const keyFilter = { find: keySearchText, caseSensitive, states }
   const query = { ...keyFilter, fields: fields.requested, sort: sorting.column, descending: sorting.descending }
   const { list, failure } = useKeyRows(progress, query, range)
   const detectedFields = useDetectedFields(list)
-  // Fields can only be detected once rows have been loaded. Storing them causes another render, whose query then requests them.
+  // The query above needs the detected fields, but they come from the rows that it loads. So they are passed back through the state of
+  // `useFields`. Setting that state makes React render again at once, and this time the query includes them.
   if (detectedFields !== fields.detected) fields.setDetected(detectedFields)
   const hasChosenFields = fields.chosen.length > 0
+  // The columns follow the loaded rows, which keep their fields until the response to a new query arrives.
   const shownFields = list?.fields ?? noFields
   const columns = useKeyColumns({
     connection,
@@ -69,6 +71,7 @@ export function useKeyList({ request, moments, progress, narrowing: keySearch, m
     list,
     fields: shownFields,
     isCompared,
+    // Detected fields are shown instead of the value's column. Fields that the user has chosen do not replace it.
     fieldsReplaceValue: !hasChosenFields && shownFields.length > 0,
     mayLackEarlierValues,
     keySearchText,
@@ -88,7 +91,7 @@ export function useKeyList({ request, moments, progress, narrowing: keySearch, m
     canSplitValue: detectedFields.length > 0 && !hasChosenFields,
     splitsValue: fields.splitsValue,
     setSplitsValue: fields.setSplitsValue,
-    /** Handles a click on a column's header. A second click reverses the order. */
+    /** Handles a click on a column's header. Keys first sort ascending, and other columns descending. A second click reverses that. */
     sort(column: string): void {
       const sortColumn = sortableColumns.find(candidate => candidate === column)
       if (sortColumn === undefined) return
@@ -106,8 +109,10 @@ export function useKeyList({ request, moments, progress, narrowing: keySearch, m
 }
 
 /**
- * Decides which fields are `requested` as columns. These are the ones that the user has `chosen`, here or in the Messages view. If there
- * are none, they are the `detected` ones, unless the user has turned off `splitsValue` to see the whole value in one column.
+ * Decides which fields are `requested` as columns. The first rule that applies wins:
+ * 1. The fields that the user has `chosen`, here or in the Messages view.
+ * 2. No fields, if the user has turned off `splitsValue` to see the whole value in one column.
+ * 3. The `detected` fields, which the caller sets once it has rows.
  */
 function useFields(connection: string, topic: string) {
   const [chosen, setChosen] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
@@ -141,11 +146,13 @@ export function detectValueFields(rows: readonly RecordRow[]): readonly string[]
 
 /** Detects the value's fields once, from the first rows that have any, so that the columns do not change while more are loaded. */
 function useDetectedFields(list: KeyList | null): readonly string[] {
-  const [detectedFields, setDetectedFields] = useState<readonly string[]>(noFields)
-  const fields = useMemo(() => {
+  const [firstResult, setFirstResult] = useState<readonly string[]>(noFields)
+  const detectedFields = useMemo(() => {
+    if (firstResult.length > 0) return firstResult
     const rows = [...(list?.rows.values() ?? [])]
-    return detectedFields.length > 0 ? detectedFields : detectValueFields(rows.map(({ record }) => record))
-  }, [list, detectedFields])
-  if (detectedFields.length === 0 && fields.length > 0) setDetectedFields(fields)
-  return fields
+    return detectValueFields(rows.map(({ record }) => record))
+  }, [list, firstResult])
+  const isFirstResult = firstResult.length === 0 && detectedFields.length > 0
+  if (isFirstResult) setFirstResult(detectedFields)
+  return detectedFields
 }

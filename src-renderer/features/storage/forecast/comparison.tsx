@@ -1,6 +1,7 @@
-// Forecasts what retention and compaction would remove from a log: with the topic's settings `now`, and with what-if settings that the user
-// has `tried`. Forecasting a compaction *pass* means reading the log. A large log gets an estimate until the user starts *counting*.
-import type { GroupLoss } from '../../../../src-main/contract/views/forecast.ts'
+// A table of what retention and compaction would remove from a log. It has one column for the topic's current settings, and a second one
+// if the user is trying out other ("what-if") settings.
+// Each column has two sources. The forecast for retention is available at once. The forecast for a *pass*, which is one run of the log
+// cleaner, requires reading the log. Of a large log, only the start is read for an estimate, until the user requests an exact count.
 import { Button } from '../../../widgets/controls/button.tsx'
 import { formatBytes, formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { ProgressBar } from '../../../widgets/display/progress-bar.tsx'
@@ -8,19 +9,19 @@ import { FailureText } from '../../../widgets/display/states.tsx'
 import { buildComparedRows, type ComparedForecast, type ComparedRow } from './compared-rows.ts'
 import styles from './comparison.module.css'
 import { texts } from './texts.ts'
-import type { Forecasts, Pass, PassResult } from './use-forecasts.ts'
+import type { Forecasts, Pass } from './use-forecasts.ts'
 
 const words = texts.comparison
 
 /** Compares what the next retention check and a compaction pass would remove under the current and the what-if settings. */
 export function ForecastComparison({ forecasts }: { readonly forecasts: Forecasts }) {
-  const { now, tried, pass, triedPass, counting } = forecasts
-  if (now === null) return null
-  const columns: ComparedForecast[] = [
-    { forecast: now, pass: pass.result, estimate: pass.progress?.estimate },
-    ...(tried === null ? [] : [{ forecast: tried, pass: triedPass.result, estimate: triedPass.progress?.estimate }]),
-  ]
-  const failure = forecasts.failure ?? pass.failure ?? triedPass.failure
+  // `counting` has the state and the controls of the exact count. It is null for a small log, which is always read in full.
+  const { now: currentForecast, pass: currentPass, tried: whatIfForecast, triedPass: whatIfPass, counting } = forecasts
+  if (currentForecast === null) return null
+  const currentColumn = toColumn(currentForecast, currentPass)
+  const whatIfColumn = whatIfForecast === null ? undefined : toColumn(whatIfForecast, whatIfPass)
+  const columns = whatIfColumn === undefined ? [currentColumn] : [currentColumn, whatIfColumn]
+  const failure = forecasts.failure ?? currentPass.failure ?? whatIfPass.failure
   return (
     <div>
       <table className={styles.comparison} aria-label={words.title}>
@@ -28,7 +29,7 @@ export function ForecastComparison({ forecasts }: { readonly forecasts: Forecast
           <tr>
             <th>{words.title}</th>
             <th className="number">{texts.lanes.now}</th>
-            {tried !== null && <th className="number">{texts.lanes.tried}</th>}
+            {whatIfColumn !== undefined && <th className="number">{texts.lanes.tried}</th>}
           </tr>
         </thead>
         <tbody>
@@ -37,41 +38,48 @@ export function ForecastComparison({ forecasts }: { readonly forecasts: Forecast
           ))}
         </tbody>
       </table>
-      {counting !== null && <PassProgress pass={pickSlowerPass(pass, triedPass)} counting={counting} />}
+      {counting !== null && <PassProgress pass={pickSlowerPass(currentPass, whatIfPass)} counting={counting} />}
       {failure !== undefined && <FailureText failure={failure} />}
-      <AffectedGroups groups={(tried ?? now).deletion.groups} pass={(tried === null ? pass : triedPass).result} />
+      <AffectedGroups column={whatIfColumn ?? currentColumn} />
     </div>
   )
 }
 
-/** The values are for the current settings and, at index 1, for the what-if settings. */
+/** While the log is being read, a pass has only `progress`, which includes an estimate. Afterwards it has a `result`. */
+const toColumn = (forecast: ComparedForecast['forecast'], { result, progress }: Pass): ComparedForecast => ({
+  forecast,
+  pass: result,
+  estimate: progress?.estimate,
+})
+
+const whatIfColumnIndex = 1
+
+/** A row has one value for each column. The what-if value is highlighted if it means that more data is lost. */
 const Row = ({ row: { key, values, isWorse } }: { readonly row: ComparedRow }) => (
   <tr title={words.hints[key]}>
     <td>{words.rows[key]}</td>
     {values.map((value, index) => (
-      <td key={`${index}`} className="number" data-worse={isWorse && index === 1}>
+      <td key={`${index}`} className="number" data-worse={isWorse && index === whatIfColumnIndex}>
         {value}
       </td>
     ))}
   </tr>
 )
 
-interface AffectedGroupsProps {
-  /** The groups that would lose unconsumed records to retention. */
-  readonly groups: readonly GroupLoss[]
-  /** An object once the forecast of the compaction is complete, unless there is nothing to compact. */
-  readonly pass: PassResult
+/** Lists the groups that would miss records. Compaction is listed separately, because it only removes a key's older values. */
+function AffectedGroups({ column: { forecast, pass } }: { readonly column: ComparedForecast }) {
+  const groupsHitByRetention = forecast.deletion.groups
+  // `pass` is undefined until the whole log has been read, and 'none' if there is nothing to compact.
+  const groupsHitByCompaction = pass === undefined || pass === 'none' ? [] : pass.groups
+  return (
+    <>
+      {groupsHitByRetention.length > 0 && <p className={styles.losers}>{words.groups(groupsHitByRetention)}</p>}
+      {groupsHitByCompaction.length > 0 && <p className={styles.misses}>{words.misses(groupsHitByCompaction)}</p>}
+    </>
+  )
 }
 
-/** Lists the groups that would miss records. Compaction is listed separately, because it only removes a key's older values. */
-const AffectedGroups = ({ groups, pass }: AffectedGroupsProps) => (
-  <>
-    {groups.length > 0 && <p className={styles.losers}>{words.groups(groups)}</p>}
-    {typeof pass === 'object' && pass.groups.length > 0 && <p className={styles.misses}>{words.misses(pass.groups)}</p>}
-  </>
-)
-
-/** Returns the pass with more bytes left to read. */
+/** Both passes share one progress bar. It shows the one with more bytes left to read. */
 const pickSlowerPass = (one: Pass, other: Pass): Pass => (countUnreadBytes(other) > countUnreadBytes(one) ? other : one)
 
 function countUnreadBytes({ result, progress }: Pass): number {
@@ -86,7 +94,9 @@ interface PassProgressProps {
 
 /** Shows the progress of reading a large log. An estimate from its first part appears immediately; an exact count runs on request. */
 function PassProgress({ pass: { result, progress }, counting: { isCounting, start, cancel } }: PassProgressProps) {
-  if (result !== undefined || (progress === undefined && !isCounting)) return null
+  const isFinished = result !== undefined
+  const isWaitingForEstimate = progress === undefined && !isCounting
+  if (isFinished || isWaitingForEstimate) return null
   const { readBytes, totalBytes, tookMs = 0 } = progress ?? { readBytes: 0, totalBytes: 0 }
   const share = readBytes / Math.max(1, totalBytes)
   const leftMs = readBytes === 0 ? null : (tookMs * (totalBytes - readBytes)) / readBytes
