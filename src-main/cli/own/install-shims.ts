@@ -22,18 +22,24 @@ export const installShims = command({
     const [folderArgument, ...extraArguments] = rest
     if (folderArgument === undefined || extraArguments.length > 0) throw new UsageFailure('install-shims needs one folder')
     const folder = resolve(folderArgument)
+    const batchLocation = process.platform === 'win32' ? { folder, profile: io.environment('USERPROFILE') } : undefined
     const wouldOverwriteOtherFile = ({ file }: Shim) =>
       existsSync(join(folder, file)) && !readFileSync(join(folder, file), 'utf8').includes(shimMarker)
-    const batchLocation = process.platform === 'win32' ? { folder, profile: io.environment('USERPROFILE') } : undefined
+
+    // Every supported tool must get its shim, so somebody else's file with that name is an error.
     const shims = commandNames.kafka.flatMap(name => shimsOf(name, io.program, batchLocation))
     const conflict = shims.find(wouldOverwriteOtherFile)
     if (conflict !== undefined)
       throw new CommandFailure(`${join(folder, conflict.file)} was not written by Brokerbench: choose another folder`)
+
+    // For an absent tool, such a file may be Kafka's own script, so it is simply left in place.
     const absentShims = commandNames.absent
       .flatMap(name => absentShimsOf(name, io.program, batchLocation))
       .filter(shim => !wouldOverwriteOtherFile(shim))
+
     writeAll(folder, [...shims, ...absentShims])
-    if (batchLocation !== undefined && !shims.every(({ content = '' }) => isAscii(content)))
+    const hasNonAsciiBatchFile = batchLocation !== undefined && shims.some(({ content = '' }) => !isAscii(content))
+    if (hasNonAsciiBatchFile)
       io.printError(
         `warning: cmd may misread the non-ASCII path of Brokerbench (${io.program.join(' ')}). Choose a folder next to it.`,
       )
@@ -78,28 +84,36 @@ function toBatchPath(path: string, { folder, profile }: BatchLocation): string {
   return `${variable}${rest.replaceAll('%', '%%')}`
 }
 
-/** `batchLocation` is given on Windows. `program` is the executable that runs Brokerbench's commands, followed by its first arguments. */
+/**
+ * Returns a batch file on Windows, where `batchLocation` is given. Elsewhere, it returns a shell script with and without `.sh`.
+ * `program` is the executable that runs Brokerbench's commands, followed by its first arguments.
+ */
 export function shimsOf(name: string, program: readonly string[], batchLocation?: BatchLocation): readonly Shim[] {
-  if (batchLocation !== undefined) {
-    const line = `@${program.map(part => `"${toBatchPath(part, batchLocation)}"`).join(' ')} ${name} %*`
-    return [
-      { file: `${toScriptName(name)}.bat`, content: `@rem ${shimMarker}\r\n@setlocal DisableDelayedExpansion\r\n${line}\r\n` },
-    ]
-  }
-  const quoted = program.map(shellQuoted).join(' ')
-  const content = `#!/bin/sh\n# ${shimMarker}\nexec ${quoted} ${name} "$@"\n`
-  return [`${toScriptName(name)}.sh`, toScriptName(name)].map(file => ({ file, content }))
+  if (batchLocation !== undefined) return [{ file: toBatchFileName(name), content: buildBatchFile(name, program, batchLocation) }]
+  return listShellFileNames(name).map(file => ({ file, content: buildShellScript(name, program) }))
 }
 
 /**
- * The shim of an unsupported command must not hide Kafka's own script. It runs that script if it is on the PATH, and otherwise explains
- * why the command is missing. Windows gets no such shims.
+ * The shim of an absent tool must not hide Kafka's own script. It runs that script if it is on the PATH. Otherwise it runs Brokerbench,
+ * which explains why the tool is missing. Windows gets no such shims, and any that an earlier installation has left are deleted.
  */
 export function absentShimsOf(name: string, program: readonly string[], batchLocation?: BatchLocation): readonly Shim[] {
-  return shimsOf(name, program, batchLocation).map(({ file, content = '' }) => ({
-    file,
-    content: batchLocation === undefined ? content.replace(/^exec /m, () => `${buildDelegationScript(file)}exec `) : undefined,
-  }))
+  if (batchLocation !== undefined) return [{ file: toBatchFileName(name), content: undefined }]
+  return listShellFileNames(name).map(file => ({ file, content: buildShellScript(name, program, buildDelegationScript(file)) }))
+}
+
+const toBatchFileName = (name: string): string => `${toScriptName(name)}.bat`
+const listShellFileNames = (name: string): string[] => [`${toScriptName(name)}.sh`, toScriptName(name)]
+
+function buildBatchFile(name: string, program: readonly string[], batchLocation: BatchLocation): string {
+  const quotedProgram = program.map(part => `"${toBatchPath(part, batchLocation)}"`).join(' ')
+  return `@rem ${shimMarker}\r\n@setlocal DisableDelayedExpansion\r\n@${quotedProgram} ${name} %*\r\n`
+}
+
+/** `preamble` is shell code that runs before Brokerbench is started. */
+function buildShellScript(name: string, program: readonly string[], preamble = ''): string {
+  const quotedProgram = program.map(shellQuoted).join(' ')
+  return `#!/bin/sh\n# ${shimMarker}\n${preamble}exec ${quotedProgram} ${name} "$@"\n`
 }
 
 /**

@@ -42,20 +42,22 @@ export async function schemasById(
   const state: FetchState = { request: path => client.request(path, { signal }), schemas: new Map(), references: new Set() }
   const ids = new Map<SchemaKey, number>()
   const problems: FetchedSchemas['problems'][number][] = []
-  const misses = new Map<string, number>()
-  let outage: Error | undefined
+  const missCounts = new Map<string, number>()
+  let outage: HttpError | undefined
   for (const key of keys) {
     // Without its id, a key is the same for all schemas of a subject.
     const subjectKey = stripSchemaId(key)
+    const missCount = missCounts.get(subjectKey) ?? 0
     try {
+      // These two errors skip the request. They are caught below, so that the key is reported like one whose request has failed.
       if (outage !== undefined) throw outage
-      if ((misses.get(subjectKey) ?? 0) >= missesMax) throw new HttpError('missing', 'too many others were unknown')
+      if (missCount >= missesMax) throw new HttpError('missing', 'too many others were unknown')
       ids.set(key, await fetchByKey(state, key))
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof HttpError)) throw error
       if (error.kind === 'outage') outage = error
-      if (error.kind === 'missing') misses.set(subjectKey, (misses.get(subjectKey) ?? 0) + 1)
+      if (error.kind === 'missing') missCounts.set(subjectKey, missCount + 1)
       problems.push({ key, problem: error.message, isMissing: error.kind === 'missing' })
     }
   }
@@ -76,6 +78,7 @@ async function fetchByKey(state: FetchState, key: SchemaKey): Promise<number> {
   const idInKey = /^\/schemas\/ids\/(\d+)/.exec(key)?.[1]
   if (idInKey !== undefined && state.schemas.has(Number(idInKey))) return Number(idInKey)
   const response = parseResponse(await state.request(toRequestPath(key)), responseWithOptionalId)
+  // If the key has a GUID instead of an id, the id is in the response, or else takes another request.
   const id = idInKey === undefined ? (response.id ?? (await readIdOfGuid(state, key))) : Number(idInKey)
   await addSchema(state, { ...response, id, subject: response.subject ?? subjectIn(key) })
   return id
@@ -100,14 +103,21 @@ async function addSchema(state: FetchState, response: SchemaResponse, depth = 0)
       versions,
     })
   }
-  // The registry does not list a deleted version, but other schemas may still refer to it, so it is added here.
-  const { subject, version } = response
-  const listedVersions = schemas.get(response.id)?.versions
+  addVersionIfUnlisted(state, response)
+}
+
+/**
+ * `fetchVersions` does not return deleted versions, but another schema may still reference one. So if a response names its own subject and
+ * version, as that for a reference does, they are added to the schema's list.
+ */
+function addVersionIfUnlisted({ schemas }: FetchState, { id, subject, version }: SchemaResponse): void {
+  const listedVersions = schemas.get(id)?.versions
   if (!version || listedVersions === undefined) return
   const isListed = listedVersions.some(it => it.subject === subject && it.version === version)
   if (!isListed) listedVersions.push({ subject, version })
 }
 
+/** Fetches a referenced version, even a deleted one, and adds its schema with all that this references in turn. */
 async function addReference(state: FetchState, { subject, version }: SlicedSchema['references'][number], depth: number) {
   const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
   if (state.references.has(path)) return

@@ -1,6 +1,8 @@
-// Tunnels connections through OpenSSH. A session is one login, held by a master process: the user's own ControlMaster if one is open, or
-// else an `ssh -N` that is started here. A stream is one connection, for example to a broker, and runs as an `ssh -W` in that session.
-// `lifetime` is aborted when the tunnel is closed or the session ends.
+// Tunnels connections through OpenSSH, with two kinds of process:
+// - A *session* is one login. It is held by the user's own ControlMaster if one is open, or else by an `ssh -N` that is started here.
+// - A *stream* is one connection, for example to a broker. It is an `ssh -W`, which reaches the session through its control socket.
+// Each session has a `lifetime`, which works in both directions: aborting it ends the processes that were started here, and it is aborted
+// when the session ends by itself.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -46,27 +48,34 @@ const readyOptions = toOptions('LogLevel=INFO', 'PermitLocalCommand=yes', 'Local
  */
 export function openSshTunnel({ destination }: OpenSshSettings, environment: Environment): Tunnel {
   const env = withUserPath(environment)
-  // This callback runs on first use, and again after the session has ended. It returns the function that opens a stream.
-  return restartingTunnel(async lifetime => {
-    const context = { destination, env, signal: lifetime.signal }
-    const config = await readSshConfig(['--', destination], context)
-    const userSession = await findUserSession(config, context)
-    const session = userSession ?? (await logIn(config, context, lifetime))
-    throwIfClosed(lifetime)
-    const streams = { processes: new Set<ChildProcess>(), guard: startGuard() }
-    lifetime.signal.addEventListener('abort', () => streams.guard.close())
-    return async endpoint => {
-      if (streams.processes.size >= streamsMax)
-        throw new TunnelError(`ssh already carries ${streamsMax} connections, which is the limit`)
-      try {
-        return await openStream({ ...context, ...streams, session }, endpoint)
-      } catch (error) {
-        // The user's master is not a child of this process, so only a failed stream shows that it has ended.
-        if (userSession !== undefined && (await findUserSession(config, context)) === undefined) lifetime.abort()
-        throw error
-      }
+  // `restartingTunnel` starts a session for the first connection, and another for the first connection after that session has ended.
+  return restartingTunnel(lifetime => startSession({ destination, env, signal: lifetime.signal }, lifetime))
+}
+
+interface TunnelContext extends SshContext {
+  readonly destination: string
+}
+
+/** Joins the user's session or logs in, and returns the function that opens a stream in that session. */
+async function startSession(context: TunnelContext, lifetime: AbortController): Promise<Tunnel['open']> {
+  const config = await readSshConfig(['--', context.destination], context)
+  const userSessionArgs = await findUserSession(config, context)
+  const sessionArgs = userSessionArgs ?? (await logIn(config, context, lifetime))
+  throwIfClosed(lifetime)
+  const processes = new Set<ChildProcess>()
+  const guard = startGuard()
+  lifetime.signal.addEventListener('abort', () => guard.close())
+  return async endpoint => {
+    if (processes.size >= streamsMax) throw new TunnelError(`ssh already carries ${streamsMax} connections, which is the limit`)
+    try {
+      return await openStream({ ...context, sessionArgs, processes, guard }, endpoint)
+    } catch (error) {
+      // The user's ControlMaster is not a child of this process, so only a failed stream shows that it has ended.
+      const hasUserSessionEnded = userSessionArgs !== undefined && (await findUserSession(config, context)) === undefined
+      if (hasUserSessionEnded) lifetime.abort()
+      throw error
     }
-  })
+  }
 }
 
 /** Must be called before starting a process, because nothing would end one that starts after the abort. */
@@ -74,15 +83,11 @@ function throwIfClosed({ signal }: AbortController): void {
   if (signal.aborted) throw new TunnelError('the tunnel was closed')
 }
 
-interface TunnelContext extends SshContext {
-  readonly destination: string
-}
-
 /**
  * Returns the arguments that make ssh use the session at this control socket, and no config file. If the session has just ended, ssh
  * would log in by itself. `ProxyCommand=false` makes that fail.
  */
-const selectSession = (path: string): string[] => [
+const toSessionArgs = (path: string): string[] => [
   '-F',
   '/dev/null',
   '-S',
@@ -90,15 +95,19 @@ const selectSession = (path: string): string[] => [
   ...toOptions('ProxyCommand=false'),
 ]
 
-/** Returns the options that select the user's ControlMaster session, if one is open. */
+/** Returns the arguments with which a stream uses the user's ControlMaster session. Undefined if none is open. */
 async function findUserSession(config: SshConfig, context: TunnelContext): Promise<string[] | undefined> {
   const path = config.get('controlpath')
   if (path === undefined || !canShareSession) return undefined
-  const session = selectSession(path)
-  return (await querySsh([...session, '-O', 'check', '--', context.destination], context)) === undefined ? undefined : session
+  const sessionArgs = toSessionArgs(path)
+  const isOpen = (await querySsh([...sessionArgs, '-O', 'check', '--', context.destination], context)) !== undefined
+  return isOpen ? sessionArgs : undefined
 }
 
-/** Starts a session that ends with `lifetime`, and returns the options that select it. */
+/**
+ * Starts a session that ends with `lifetime`, and returns the arguments with which a stream uses it. If sessions cannot be shared, there is
+ * no control socket. This login then only shows that logging in works, and the result has the arguments for a stream's own login.
+ */
 async function logIn(config: SshConfig, context: TunnelContext, lifetime: AbortController): Promise<string[]> {
   const { destination, env } = context
   const options = [...loginOptions, ...(await findForegroundOptions(config, context))]
@@ -109,7 +118,7 @@ async function logIn(config: SshConfig, context: TunnelContext, lifetime: AbortC
   const args = ['-N', ...masterArgs, ...options, ...readyOptions, '--', destination]
   const toError = (reason: string, stderr: string) => explainSshFailure(destination, reason, stderr)
   await startTunnelProgram({ program: 'ssh', args, env, folder, ready: /^brokerbench-ready/m, toError }, lifetime)
-  return socket === undefined ? options : selectSession(socket)
+  return socket === undefined ? options : toSessionArgs(socket)
 }
 
 /**
@@ -150,20 +159,23 @@ function explainSshFailure(destination: string, reason: string, stderr: string):
 }
 
 interface StreamContext extends TunnelContext {
-  /** The options that select the session. */
-  readonly session: readonly string[]
-  /** One for each stream. */
+  readonly sessionArgs: readonly string[]
+  /** The `ssh -W` processes of all open streams. */
   readonly processes: Set<ChildProcess>
-  /** A helper process that kills the streams if this process dies. The user's master would otherwise keep them running. */
+  /** A helper process that kills the streams if this process dies. The user's ControlMaster would otherwise keep them running. */
   readonly guard: Guard
 }
 
 /** ssh reports an open stream only in its debug output: with the first text in a shared session, and with the second in its own. */
 const streamOpened = /master session id|Entering interactive session/
 
-function openStream({ destination, session, env, signal, processes, guard }: StreamContext, endpoint: Endpoint): Promise<Duplex> {
+/** Starts an `ssh -W`, whose stdin and stdout are the connection. Rejects if it exits first, or is not ready in time. */
+function openStream(
+  { destination, sessionArgs, env, signal, processes, guard }: StreamContext,
+  endpoint: Endpoint,
+): Promise<Duplex> {
   const where = endpointText(endpoint)
-  const args = [...session, ...toOptions('LogLevel=DEBUG1'), '-W', where, '--', destination]
+  const args = [...sessionArgs, ...toOptions('LogLevel=DEBUG1'), '-W', where, '--', destination]
   return new Promise((resolve, reject) => {
     const child = spawn('ssh', args, { env, detached: hasProcessGroups, windowsHide: true })
     const updateGuard = () => guard.watch([...processes].flatMap(({ pid }) => pid ?? []))
@@ -188,6 +200,7 @@ function openStream({ destination, session, env, signal, processes, guard }: Str
       signal.removeEventListener('abort', stop)
       processes.delete(child)
       updateGuard()
+      // Rejecting has no effect if the stream had opened.
       const hint = 'nothing is listening there, or the server does not allow it (AllowTcpForwarding, PermitOpen)'
       if (/refused by peer/.test(stderr))
         reject(new NetworkError('unreachable', `ssh ${destination} cannot reach ${where}: ${hint}`))

@@ -1,7 +1,7 @@
-// Creates the innermost layer of a topic's decoding. It has one reader for each "part" of a record: the key, the value and the headers.
+// Creates the layer of a topic's decoding that turns bytes into text. The outer layers only remove what Kafka Streams has added, and report
+// records in an unusual format. This layer has one reader for each "part" of a record: the key, the value and the headers.
 // Readers are synchronous, so `prepare` does the asynchronous work for a batch of records beforehand. It loads their schemas, and samples
 // the records to guess the format of each part whose decoder the user has left at `auto`.
-// `choice` holds the topic, the available schemas, and the user's decoders in `choice.key` and `choice.value`.
 import type { Decoder } from './decoder.ts'
 import type { ChosenDecoder, DecodingChoice, InnerDecoding, Part, PartReader, PartState } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
@@ -15,7 +15,10 @@ import { createShortcuts, noShortcuts, withEnvelopes } from './shortcuts.ts'
 import type { RecordToDecode } from './topic-format/guess.ts'
 import type { TopicFormat } from './topic-format/topic-format.ts'
 
-/** `format` holds what samples have shown about the topic's keys and values. */
+/**
+ * `choice` holds the topic, the available schemas, and the user's decoders in `choice.key` and `choice.value`. `format` holds what samples
+ * have shown about the topic's keys and values.
+ */
 export function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): InnerDecoding {
   const states = { key: createPartState(choice, 'key', format), value: createPartState(choice, 'value', format) }
   const { key, value } = states
@@ -27,7 +30,7 @@ export function createInnerDecoding(choice: DecodingChoice, format: TopicFormat)
       const records = [...recordsToPrepare]
       const areSchemasLoaded = await loadSchemas(choice, [key, value], records)
       for (const state of [key, value]) await learnFormat(choice, state, records, format)
-      // The decoder `subject` reads Avro without a schema id, so its schemas were not loaded above.
+      // `loadSchemas` goes by schema ids. The decoder `subject` reads Avro that has no id, so it loads its schemas separately.
       for (const { part, reader, registryHints } of [key, value])
         if (usesSubjectDecoder(choice[part])) await registryHints.subject.load(preprocessAll(reader, part, records))
       return areSchemasLoaded
@@ -38,19 +41,28 @@ export function createInnerDecoding(choice: DecodingChoice, format: TopicFormat)
   }
 }
 
+/** Creates the reader for the keys or the values, together with the state that `prepare` keeps up to date for it. */
 function createPartState(choice: DecodingChoice, part: 'key' | 'value', format: TopicFormat): PartState {
   const isAuto = choice[part] === 'auto'
   // Internal topics, such as __consumer_offsets, have a fixed format.
-  const sampledFormat = isAuto && !hasInternalDecoder(choice.topic) ? format[part] : undefined
+  const isFormatGuessed = isAuto && !hasInternalDecoder(choice.topic)
+  const sampledFormat = isFormatGuessed ? format[part] : undefined
+
+  // A hint is a note to the user about a doubtful format. It comes either from lookups in the registry, or from the sample.
   const registryHints = new RegistryHints(choice.schemas, choice.topic, part)
-  // An envelope is a prefix or header that names a schema. Caching a decoder for each envelope saves detecting the format again.
-  const envelopes = new KnownEnvelopes(part)
-  // A hint is a note to the user about a doubtful format.
   const findHint = () => registryHints.hint ?? sampledFormat?.hint
+
+  // An envelope is a prefix or header that names a schema. `loadSchemas` caches a decoder here for each one that it meets.
+  const envelopes = new KnownEnvelopes(part)
   const reader = createPartReader(choice, part, registryHints, sampledFormat)
   const state = { part, reader, envelopes, shortcuts: noShortcuts, registryHints, sampledFormat, findHint }
-  // The rest of this function adds the shortcuts: fast paths that skip format detection.
-  if (!hasShortcuts(choice, part)) return state
+  return hasShortcuts(choice, part) ? addShortcuts(state, choice, format) : state
+}
+
+/** Adds the fast paths that skip format detection: for a value whose envelope is cached, and for plain text. */
+function addShortcuts(state: PartState, choice: DecodingChoice, format: TopicFormat): PartState {
+  const { part, reader, envelopes, findHint } = state
+  const isAuto = choice[part] === 'auto'
   // With `auto`, the format is detected, unless the user's schema folder has a file for the topic. This is a function, because the user
   // may add such a file at any time.
   const usesDetection = () => isAuto && choice.local?.ofTopic(choice.topic, part) === undefined
@@ -74,12 +86,18 @@ async function learnFormat(
   // If this sample leaves the format in doubt, the topic's oldest records are sampled too.
   const { needsOldestRecords } = sampledFormat.learn(sample, findSchema)
   if (needsOldestRecords) sampledFormat.recheck(selectSample(choice, part, await readOldestRecords()), findSchema)
-  await registryHints.learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
+  const hasSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchema(bytes, record) !== undefined
+  await registryHints.learn(sample, hasSchema)
 }
 
 /** Leaves out the records whose key or value the caller does not want sampled. */
-const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) =>
-  canSample === undefined ? records : records.filter(({ [part]: bytes }) => bytes === null || canSample(part, bytes))
+function selectSample({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) {
+  if (canSample === undefined) return records
+  return records.filter(record => {
+    const bytes = record[part]
+    return bytes === null || canSample(part, bytes)
+  })
+}
 
 /** The decoders that are used when the registry doesn't have a schema. */
 const fallbackDecoderNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
@@ -92,8 +110,13 @@ const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array
 const usesSubjectDecoder = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
 
 /** Returns the keys or values as the final decoder gets them: for `base64>subject`, after the `base64` step. */
-const preprocessAll = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
-  records.flatMap(record => (record[part] && reader.preprocess(record[part], record)) ?? [])
+function preprocessAll(reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] {
+  return records.flatMap(record => {
+    const storedBytes = record[part]
+    if (storedBytes === null) return []
+    return reader.preprocess(storedBytes, record) ?? []
+  })
+}
 
 /** Forwards each call to the reader of its part. */
 function combineReaders(

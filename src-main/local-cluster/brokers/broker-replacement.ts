@@ -1,5 +1,10 @@
-// Replaces all brokers of the local cluster, for a reset of its data or a restore from a snapshot. The host is the object that runs these
-// brokers, and the shape is the cluster's configuration, such as its brokers' ports.
+// Replaces all brokers of the local cluster, for a reset of its data or a restore from a snapshot. Both take these steps:
+// 1. The gate closes. It is a lock that rejects other operations on the brokers meanwhile.
+// 2. The caller's `replaceFiles` stops the old brokers, and replaces their files.
+// 3. The gate opens, the rest of the app is notified, and the new brokers start.
+// Step 2 has a point of no return, which the caller reports by calling `commit`. After a failure before that point, the old brokers are
+// restarted. After a later failure, their files are unusable, so they stay down and the gate stays closed.
+// The *host* is the object that runs the brokers, and the *shape* is the cluster's configuration, such as its brokers' ports.
 import { refused } from '../../base/failures.ts'
 import type { ClusterMembers } from '../cluster-members.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
@@ -24,45 +29,45 @@ const restoreReasons: Reasons = {
   failed: 'the last restore failed halfway: restart Brokerbench, which completes it',
 }
 
-/** Creates the gate: a lock that prevents starting or changing brokers during a replacement, and after one that failed halfway. */
 export function replacementGate() {
   /** Why the gate is closed. Undefined while it is open. */
-  let reason: string | undefined
+  let closedReason: string | undefined
   return {
     /** Throws FailureError while the gate is closed. */
     pass(): void {
-      if (reason !== undefined) throw refused(reason)
+      if (closedReason !== undefined) throw refused(closedReason)
     },
-    /**
-     * Runs `work` with the gate closed. `work` calls `commit` before its first step that cannot be undone. If it fails after that, the
-     * gate stays closed.
-     */
+    /** Runs `work` with the gate closed. If `work` fails after it has called `commit`, the gate stays closed. */
     async closedFor(reasons: Reasons, work: (commit: () => void) => Promise<void>): Promise<void> {
       // A reset that failed halfway may be repeated.
-      const isRetryOfFailedReset = reasons === resetReasons && reason === resetReasons.failed
-      if (reason !== undefined && !isRetryOfFailedReset) throw refused(reason)
-      let reasonAfterwards: string | undefined
-      reason = reasons.running
+      const isRetryOfFailedReset = reasons === resetReasons && closedReason === resetReasons.failed
+      if (closedReason !== undefined && !isRetryOfFailedReset) throw refused(closedReason)
+      closedReason = reasons.running
+      let isCommitted = false
       try {
-        const commit = () => (reasonAfterwards = reasons.failed)
-        await work(commit)
-        reasonAfterwards = undefined
-      } finally {
-        reason = reasonAfterwards
+        await work(() => {
+          isCommitted = true
+        })
+        closedReason = undefined
+      } catch (error) {
+        closedReason = isCommitted ? reasons.failed : undefined
+        throw error
       }
     },
   }
 }
 
-/** The part of the host that a reset or a restore uses. */
+/** What this file passes to `replaceFiles`. */
 export interface ReplacementHost {
+  /** The shape of the old cluster. */
   readonly shape: ClusterShape
+  /** Stops the old brokers. */
   stop(): Promise<void>
-  /** Marks the point of no return: a failure after it leaves a cluster that cannot be started. */
+  /** Must be called before the first step that cannot be undone. */
   commit(): void
 }
 
-/** What a replacement needs from the host. */
+/** What this file needs from the host. */
 export interface HostParts {
   readonly gate: ReturnType<typeof replacementGate>
   /** The current brokers. */
@@ -72,55 +77,60 @@ export interface HostParts {
   /** The cluster's event log, and the record of its clients' requests. Both are cleared for the new cluster. */
   readonly log: Pick<HostEvents, 'startOver'>
   readonly traffic: Pick<HostTraffic, 'forget'>
-  /** Replaces the members with the brokers of this shape. */
+  /** Replaces `members` with the brokers of this shape, without starting them. */
   adopt(shape: ClusterShape): void
 }
 
-/** `work` exchanges the brokers' files, and returns the shape of the new cluster. */
+/** Stops the old brokers, replaces their files, and returns the shape of the new cluster. */
+type ReplaceFiles = (host: ReplacementHost) => Promise<ClusterShape>
+
 export type ReplaceBrokers = (
   why: Pick<ClusterReplaced, 'summary'> & { readonly cause: 'reset' | 'restore' },
-  work: (host: ReplacementHost) => Promise<ClusterShape>,
+  replaceFiles: ReplaceFiles,
 ) => Promise<void>
 
-/**
- * Returns a function that runs `work`, emits an event and starts the new brokers. If `work` fails before committing, the previous brokers
- * are restarted.
- */
+/** Returns the function that takes the three steps. `emit` notifies the rest of the app. */
 export function brokerReplacement(
   { gate, members, stop, start, adopt, log, traffic }: HostParts,
   preloadThreads: ((brokers: number) => void) | undefined,
   emit: (event: ClusterReplaced) => void,
 ): ReplaceBrokers {
-  return async (why, work) => {
-    await gate.closedFor(why.cause === 'reset' ? resetReasons : restoreReasons, async commit => {
-      const { shape } = members()
-      let brokersToRestartOnFailure = members()
-        .all()
-        .filter(({ view }) => view.state === 'running')
-      const host: ReplacementHost = {
-        shape,
-        async stop() {
-          // The new brokers' threads load their code while the old brokers stop.
-          preloadThreads?.(shape.ports.length)
-          await stop()
-        },
-        commit() {
-          brokersToRestartOnFailure = []
-          commit()
-        },
-      }
-      try {
-        const newShape = await work(host)
-        await traffic.forget()
-        log.startOver(why.summary)
-        adopt(newShape)
-      } catch (error) {
-        await Promise.allSettled(
-          brokersToRestartOnFailure.filter(({ view }) => view.state !== 'running').map(broker => broker.start()),
-        )
-        throw error
-      }
-    })
+  /** Step 2, which runs while the gate is closed. */
+  async function switchToNewCluster(replaceFiles: ReplaceFiles, summary: string, commitGate: () => void): Promise<void> {
+    const { shape } = members()
+    const previouslyRunningBrokers = members()
+      .all()
+      .filter(({ view }) => view.state === 'running')
+    let isCommitted = false
+    const host: ReplacementHost = {
+      shape,
+      async stop() {
+        // The new brokers' threads load their code while the old brokers stop.
+        preloadThreads?.(shape.ports.length)
+        await stop()
+      },
+      commit() {
+        isCommitted = true
+        commitGate()
+      },
+    }
+    try {
+      const newShape = await replaceFiles(host)
+      await traffic.forget()
+      log.startOver(summary)
+      adopt(newShape)
+    } catch (error) {
+      const brokersToRestart = isCommitted ? [] : previouslyRunningBrokers.filter(({ view }) => view.state !== 'running')
+      await Promise.allSettled(brokersToRestart.map(broker => broker.start()))
+      throw error
+    }
+  }
+
+  return async (why, replaceFiles) => {
+    const reasons = why.cause === 'reset' ? resetReasons : restoreReasons
+    await gate.closedFor(reasons, commitGate => switchToNewCluster(replaceFiles, why.summary, commitGate))
+    // The event comes before the start, so that work on the old cluster can stop before it touches the new one. Whoever needs the new
+    // brokers awaits the event's `started`, which resolves even if they fail to start.
     const started = deferred<void>()
     emit({ ...why, started: started.promise })
     await start().finally(started.resolve)

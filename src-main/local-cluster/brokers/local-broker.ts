@@ -1,5 +1,7 @@
 // One broker of the local cluster, across all its starts and stops. Each start runs the broker in a new thread, which is controlled through
-// a *handle*. This file starts and stops the broker, restarts it after transient failures, and forwards calls while there is a handle.
+// a *handle*. This file starts and stops the broker, and forwards calls while there is a handle.
+// The normal sequence of states is stopped, starting, running, stopping, and stopped again. However the thread ends, whether by `stop`, by
+// `kill` or by a crash, `onExit` is called and moves the broker to `stopped` or `failed`.
 import type { SecurityChange } from '../../../broker-core/broker/cluster/listeners/security-change.ts'
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
@@ -82,6 +84,10 @@ export interface LocalBrokerOptions {
   readonly restartEnv: RestartEnv
 }
 
+/**
+ * Two helpers take part. The `restarter` is told about each start and exit. After a transient failure, such as a full disk, it waits and
+ * then calls `start` again. The `status` holds the broker's `view`, which also shows whether such a restart is pending.
+ */
 export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const restarter = new BrokerRestarter(options, start)
   const status = new LocalBrokerStatus(options, () => restarter.state)
@@ -97,7 +103,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     status.moveTo('starting', { failure: null, wasKilled: false, startedAtMs: options.nowMs(), uncleanable: [] })
     const { onEvent, onRecovery } = status.createRunCallbacks()
     appliedProperties = options.properties()
-    handle = launch(() => options.run(appliedProperties, onEvent, onRecovery), onExit)
+    handle = startThread(() => options.run(appliedProperties, onEvent, onRecovery), onExit)
     void handle.ended.then(onExit)
     await handle.ready
     // An injected security fault is not part of the start properties, so it has to be applied now.
@@ -107,9 +113,11 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     restarter.onRunning()
     status.moveTo('running', { recovery: null })
   }
+  /** The common part of `stop` and `kill`. Resolves when the thread has exited. */
   async function terminate(stopOrKill: (currentHandle: BrokerHandle) => Promise<void>): Promise<void> {
     const currentHandle = handle
     restarter.cancel()
+    // The broker is already down, so the only change is that a pending restart is now cancelled.
     if (currentHandle === undefined) return status.publishRestartState()
     if (status.view.state !== 'stopping') status.moveTo('stopping')
     await stopOrKill(currentHandle)
@@ -122,7 +130,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     status.markExited({ failure, cause })
   }
   async function changeSecurity(how: Pick<SecurityChange, 'forgetsRefusals' | 'disconnects'>): Promise<void> {
-    // Only the security properties can change without a restart. All others keep the values that the broker was started with.
+    // Only the security properties can change without a restart. All others keep their applied values.
     const properties = withSecurityOf(options.properties(), appliedProperties)
     const isApplied = await tryChangeSecurity(handle, status, { ...how, properties, fault: options.fault() })
     if (isApplied) appliedProperties = properties
@@ -135,27 +143,23 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     start,
     stop: (withinMs, how = { handsOver: true }) => terminate(currentHandle => currentHandle.stop(withinMs, how)),
     async kill() {
-      if (handle === undefined && status.view.restart !== 'pending') throw createStateError(status.view, 'killed')
+      const hasThreadOrPendingRestart = handle !== undefined || status.view.restart === 'pending'
+      if (!hasThreadOrPendingRestart) throw createStateError(status.view, 'killed')
       status.updateSilently({ wasKilled: true })
       await terminate(currentHandle => currentHandle.kill())
     },
     needsRestart: () =>
       handle !== undefined && serializeProperties(appliedProperties) !== serializeProperties(options.properties()),
-    async measureDelay() {
-      const currentHandle = runningHandle()
-      if (currentHandle === undefined) return
-      const delayMs = await currentHandle.delayMs()
-      if (runningHandle() === currentHandle) status.updateSilently({ eventLoopDelayMs: delayMs ?? null })
-    },
+    measureDelay: () => measureEventLoopDelay(runningHandle, status),
     changeSecurity,
-    ...callsInAnyState(() => handle),
+    ...callsWhileThreadExists(() => handle),
     ...callsWhileRunning(runningHandle),
     maintain: request => maintainReplica(runningHandle(), status.view, request),
   }
 }
 
 /** If `run` throws, there is no thread whose exit could report the failure, so this calls `onExit` itself. */
-function launch(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): BrokerHandle {
+function startThread(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): BrokerHandle {
   try {
     return run()
   } catch (error) {
@@ -164,23 +168,31 @@ function launch(run: () => BrokerHandle, onExit: (exit: BrokerExit) => void): Br
   }
 }
 
+async function measureEventLoopDelay(getRunningHandle: () => BrokerHandle | undefined, status: LocalBrokerStatus): Promise<void> {
+  const handle = getRunningHandle()
+  if (handle === undefined) return
+  const delayMs = await handle.delayMs()
+  // The broker may have been stopped or restarted meanwhile.
+  if (getRunningHandle() === handle) status.updateSilently({ eventLoopDelayMs: delayMs ?? null })
+}
+
 /** The calls that reach a broker only in the state `running`. In other states, they return an empty result. */
 const callsWhileRunning = (
-  handle: () => BrokerHandle | undefined,
+  getRunningHandle: () => BrokerHandle | undefined,
 ): Pick<LocalBroker, 'continueOffsets' | 'permissions' | 'releaseLostClients'> => ({
-  continueOffsets: async offsets => await handle()?.continueOffsets(offsets),
-  permissions: async learning => await handle()?.permissions(learning),
-  releaseLostClients: async () => (await handle()?.releaseLostClients()) ?? [],
+  continueOffsets: async offsets => await getRunningHandle()?.continueOffsets(offsets),
+  permissions: async learning => await getRunningHandle()?.permissions(learning),
+  releaseLostClients: async () => (await getRunningHandle()?.releaseLostClients()) ?? [],
 })
 
-/** The calls that also reach a broker while it is starting or stopping. */
-function callsInAnyState(handle: () => BrokerHandle | undefined): Pick<LocalBroker, 'hold' | 'place' | 'settings'> {
+/** The calls that reach a broker whenever it has a thread, so also while it is starting or stopping. */
+function callsWhileThreadExists(getHandle: () => BrokerHandle | undefined): Pick<LocalBroker, 'hold' | 'place' | 'settings'> {
   // A call is rejected if the broker exits before it responds.
   const ignoreExit = <T>(call: Promise<T> | undefined) => call?.catch(() => undefined)
   return {
-    hold: async latch => (await handle()?.hold(latch)) ?? new Map(),
-    place: async placed => (await ignoreExit(handle()?.place(placed))) ?? 'BROKER_NOT_AVAILABLE',
-    settings: async replacement => await ignoreExit(handle()?.settings(replacement)),
+    hold: async latch => (await getHandle()?.hold(latch)) ?? new Map(),
+    place: async placed => (await ignoreExit(getHandle()?.place(placed))) ?? 'BROKER_NOT_AVAILABLE',
+    settings: async replacement => await ignoreExit(getHandle()?.settings(replacement)),
   }
 }
 

@@ -59,21 +59,30 @@ export async function newestMatchRanges(
       `at most the newest ${formatCount(newestMatchesMax)} records can be selected`,
       'Select by time or offsets instead.',
     )
-  // This collects every match that the search meets, including those that turn out not to be among the newest.
-  const matches: SearchPosition[] = []
-  const newestMatches = new Set(
-    await findNewestMatches(source, search, count, (partition, record) => {
-      if (record.damage !== undefined || !isCounted(partition, record)) return undefined
-      const match = { partition, offset: record.offset, timestampMs: record.timestampMs }
-      matches.push(match)
-      return match
-    }),
-  )
+  // The search also meets matches that turn out not to be among the newest. They are collected too, because they split the ranges.
+  const allMatches: SearchPosition[] = []
+  const collectMatch = (partition: number, record: LogRecord): SearchPosition | undefined => {
+    if (record.damage !== undefined || !isCounted(partition, record)) return undefined
+    const match = { partition, offset: record.offset, timestampMs: record.timestampMs }
+    allMatches.push(match)
+    return match
+  }
+  const newestMatches = new Set(await findNewestMatches(source, search, count, collectMatch))
   const failure = search.failure()
   if (failure !== null) throw badInput(failure)
+  allMatches.sort((a, b) => a.partition - b.partition || a.offset - b.offset)
+  return coverWithRanges(allMatches, newestMatches, isContiguous)
+}
+
+/** Returns the ranges that cover `newestMatches`. They are a subset of `allMatches`, which is sorted by partition and offset. */
+function coverWithRanges(
+  allMatches: readonly SearchPosition[],
+  newestMatches: ReadonlySet<SearchPosition>,
+  isContiguous: boolean,
+) {
   const ranges: { partition: number; fromOffset: number; toOffset: number }[] = []
   let currentRange: (typeof ranges)[number] | undefined
-  for (const match of matches.sort((a, b) => a.partition - b.partition || a.offset - b.offset)) {
+  for (const match of allMatches) {
     const { partition, offset } = match
     if (!newestMatches.has(match)) {
       // An older match ends the range, so that the next one starts after it.
@@ -103,25 +112,29 @@ export async function newestOffsets(
 ): Promise<OffsetRange[]> {
   const countOffsetsFrom = (offsets: readonly number[]) =>
     ranges.reduce((sum, { toOffset }, index) => sum + toOffset - (offsets[index] ?? toOffset), 0)
-  // The bounds of the bisection, each with a start offset per range. Starting at `enough` gives at least `count` offsets (or all there
-  // are), and starting at `tooFew` gives fewer.
+  // The bisection narrows two bounds. Each is a time, with the offset at which each range would start. Starting at `enough`, the earlier
+  // bound, gives at least `count` offsets (or all there are). Starting at `tooFew`, the later bound, gives fewer.
+  // No range can contribute more than `count` offsets, so `enough` begins no further back than that.
   let enough = { timeMs: 0, offsets: ranges.map(({ fromOffset, toOffset }) => Math.max(fromOffset, toOffset - count)) }
   let tooFew = { timeMs: timeMaxMs, offsets: ranges.map(({ toOffset }) => toOffset) }
   while (countOffsetsFrom(enough.offsets) > count && tooFew.timeMs - enough.timeMs > 1) {
     const timeMs = Math.floor((enough.timeMs + tooFew.timeMs) / 2)
-    const offsetsAtTime = await offsetsAt(timeMs)
-    // Clamp each offset between the two bounds.
-    const highs = tooFew.offsets
-    const offsets = enough.offsets.map((low, index) => Math.min(Math.max(offsetsAtTime[index] ?? low, low), highs[index] ?? low))
+    const offsets = clampEach(await offsetsAt(timeMs), enough.offsets, tooFew.offsets)
     if (countOffsetsFrom(offsets) >= count) enough = { timeMs, offsets }
     else tooFew = { timeMs, offsets }
   }
-  // Start at `tooFew`, and extend one range after the other back towards `enough`, until there are `count` offsets.
+  // Either `enough` now gives no more than `count`, or the records between the bounds are from one millisecond. So each range starts at
+  // `tooFew`, and one after the other is extended back towards `enough`, until there are `count` offsets.
   let stillNeeded = count - countOffsetsFrom(tooFew.offsets)
   return ranges.map((range, index) => {
-    const high = tooFew.offsets[index] ?? range.toOffset
-    const takenCount = Math.min(stillNeeded, high - (enough.offsets[index] ?? high))
+    const latestStart = tooFew.offsets[index] ?? range.toOffset
+    const earliestStart = enough.offsets[index] ?? latestStart
+    const takenCount = Math.min(stillNeeded, latestStart - earliestStart)
     stillNeeded -= takenCount
-    return { ...range, fromOffset: high - takenCount }
+    return { ...range, fromOffset: latestStart - takenCount }
   })
 }
+
+/** Limits each offset to the bounds with the same index. */
+const clampEach = (offsets: readonly number[], lows: readonly number[], highs: readonly number[]): number[] =>
+  lows.map((low, index) => Math.min(Math.max(offsets[index] ?? low, low), highs[index] ?? low))

@@ -1,3 +1,8 @@
+// Decides whether a listener accepts a new connection, given Kafka's limits on the number and rate of connections.
+// Connections from other brokers are exempt. Kafka exempts its inter-broker listener, but here brokers share a listener with the clients,
+// so only the client id in a request shows who has connected. `ConnectionAdmission` therefore uses this file in two steps:
+// 1. It calls `verdict` for each new socket. Unless the result is `welcome`, it keeps the connection open, but handles no requests.
+// 2. It passes the first request of such a connection to `letPast`. If that recognizes a broker, the connection is accepted after all.
 import { Reader } from '../../../kafka/base/bytes/reader.ts'
 import type { MetadataImage } from '../../controller/image.ts'
 import { readRequestHeader } from '../../../kafka/protocol/headers.ts'
@@ -8,20 +13,17 @@ import type { ConnectionQuotas } from './connection-quotas.ts'
 import { rateWindow } from './rate-window.ts'
 import { Rate } from './rate.ts'
 
-/** What happens to a new connection. */
+/** What happens to a new connection, unless it turns out to be from a broker. */
 export type ConnectionVerdict =
   /** The connection is accepted at once. */
   | { readonly kind: 'welcome' }
-  /**
-   * There are too many connections. The new one is closed as soon as its first request shows that it is not from a broker, or after
-   * `forMs` without a request.
-   */
+  /** Too many connections are open. The new one is closed at its first request, or after `forMs` without a request. */
   | { readonly kind: 'refused'; readonly forMs: number }
-  /** Connections arrive too fast: nothing is answered before `forMs` have passed. */
+  /** The listener gets new connections too fast. This one is accepted, but only after `forMs`. */
   | { readonly kind: 'delayed'; readonly forMs: number }
   /**
-   * The address has exceeded its connection quota (KIP-612). The connection is closed, but only after `forMs`, so that the client
-   * cannot reconnect in a tight loop.
+   * This address opens connections faster than its quota allows (KIP-612). The connection is closed, but only after `forMs`, so that
+   * the client cannot reconnect in a tight loop.
    */
   | { readonly kind: 'turned-away'; readonly forMs: number }
 
@@ -31,6 +33,7 @@ interface ConnectionLimitsOptions {
   readonly nowMs: () => number
   /** The listener's name, as in `listener.name.<name>.max.connections`. */
   readonly listener: string
+  /** `waitMs` is above 0 if an address has exceeded its quota of new connections. */
   readonly quotas?: Pick<ConnectionQuotas, 'waitMs'>
   /** Shared by the listeners whose connections count towards the same broker-wide limits. */
   readonly connections?: ConnectionCounts
@@ -65,10 +68,10 @@ const delayMsMax = 10_000
 interface Limits {
   /** The dynamic configs that these limits were read from. The limits are cached until this object is replaced. */
   readonly configs: MetadataImage['configs']
-  /** `max.connections` of the whole broker. */
-  readonly connections: number
-  /** `max.connections` of this listener. */
-  readonly ownConnections: number
+  /** `max.connections` of the whole broker, and of this listener. */
+  readonly perBroker: number
+  readonly perListener: number
+  /** `max.connection.creation.rate`. */
   readonly perSecond: number
   readonly perAddress: number
   /** Replaces `perAddress` for these addresses. */
@@ -78,13 +81,11 @@ interface Limits {
 /**
  * Enforces the connection limits of one listener (QUO-08): `max.connections`, `max.connection.creation.rate`, `max.connections.per.ip`
  * with its overrides, and the quotas of addresses. All can change while the broker is running.
- * Connections from other brokers are counted, but are exempt from the limits. Kafka exempts its inter-broker listener. Here, brokers
- * share a listener with the clients, so `letPast` recognizes them by their client id.
  */
 export class ConnectionLimits {
   readonly #options: ConnectionLimitsOptions
-  readonly #rate: Rate
-  readonly #counts: ConnectionCounts
+  readonly #creationRate: Rate
+  readonly #brokerWideCounts: ConnectionCounts
   /** For each broker id, the number of its connections that were accepted beyond a limit. */
   readonly #exemptCounts = new Map<number, number>()
   #openOnListener = 0
@@ -92,10 +93,10 @@ export class ConnectionLimits {
 
   constructor(options: ConnectionLimitsOptions) {
     this.#options = options
-    this.#counts = options.connections ?? new ConnectionCounts()
+    this.#brokerWideCounts = options.connections ?? new ConnectionCounts()
     // No prefix selects `quota.window.*`, the window of client quotas.
     const configPrefix = ''
-    this.#rate = new Rate('whole-window', rateWindow(options.layers, configPrefix))
+    this.#creationRate = new Rate('whole-window', rateWindow(options.layers, configPrefix))
   }
 
   /** Decides about a connection from `address:port`. Report an accepted or delayed one to `opened` and `closed`. */
@@ -103,41 +104,49 @@ export class ConnectionLimits {
     const { nowMs, quotas } = this.#options
     const limits = this.#readLimits()
     const address = ipOf(remoteAddress)
-    if (this.#counts.open >= limits.connections || this.#openOnListener >= limits.ownConnections)
-      return { kind: 'refused', forMs: closeAfterMs }
-    if (this.#counts.at(address) >= (limits.overrides.get(address) ?? limits.perAddress))
-      return { kind: 'refused', forMs: closeAfterMs }
-    const waitMs = quotas?.waitMs(remoteAddress) ?? 0
-    if (waitMs > 0) return { kind: 'turned-away', forMs: Math.min(waitMs, closeAfterMs) }
+    if (this.#hasTooManyConnections(address, limits)) return { kind: 'refused', forMs: closeAfterMs }
+
+    const quotaWaitMs = quotas?.waitMs(remoteAddress) ?? 0
+    if (quotaWaitMs > 0) return { kind: 'turned-away', forMs: Math.min(quotaWaitMs, closeAfterMs) }
+
     if (limits.perSecond >= unlimited) return welcome
-    this.#rate.record(1, nowMs())
-    const delayMs = limits.perSecond === 0 ? delayMsMax : this.#rate.throttleMs(limits.perSecond, nowMs())
+    this.#creationRate.record(1, nowMs())
+    const delayMs = limits.perSecond === 0 ? delayMsMax : this.#creationRate.throttleMs(limits.perSecond, nowMs())
     return delayMs > 0 ? { kind: 'delayed', forMs: Math.min(delayMs, delayMsMax) } : welcome
+  }
+
+  #hasTooManyConnections(address: string, limits: Limits): boolean {
+    const isBrokerFull = this.#brokerWideCounts.open >= limits.perBroker
+    const isListenerFull = this.#openOnListener >= limits.perListener
+    const addressLimit = limits.overrides.get(address) ?? limits.perAddress
+    return isBrokerFull || isListenerFull || this.#brokerWideCounts.at(address) >= addressLimit
   }
 
   opened(remoteAddress: string): void {
     this.#openOnListener += 1
-    this.#counts.add(ipOf(remoteAddress), 1)
+    this.#brokerWideCounts.add(ipOf(remoteAddress), 1)
   }
 
   closed(remoteAddress: string): void {
     this.#openOnListener -= 1
-    this.#counts.add(ipOf(remoteAddress), -1)
+    this.#brokerWideCounts.add(ipOf(remoteAddress), -1)
   }
 
   /**
    * Exempts a connection from the limits if its first request (`frame`) comes from a broker of this cluster, and returns that broker's
    * id. The client id must be a broker's, and that broker must be registered at this address. As in quotas, the client id is not
-   * authenticated. Call `wentPast` when an exempt connection ends.
+   * authenticated. An exempt connection still counts towards the limits of the others.
    */
   letPast(frame: Uint8Array, remoteAddress: string): number | undefined {
     const id = this.#identifyBroker(frame, remoteAddress)
-    const exemptCount = id === undefined ? 0 : (this.#exemptCounts.get(id) ?? 0)
-    if (id === undefined || exemptCount >= exemptPerBrokerMax) return undefined
+    if (id === undefined) return undefined
+    const exemptCount = this.#exemptCounts.get(id) ?? 0
+    if (exemptCount >= exemptPerBrokerMax) return undefined
     this.#exemptCounts.set(id, exemptCount + 1)
     return id
   }
 
+  /** Reports that a connection which `letPast` had exempted has closed. */
   wentPast(brokerId: number): void {
     const remainingCount = (this.#exemptCounts.get(brokerId) ?? 1) - 1
     if (remainingCount === 0) this.#exemptCounts.delete(brokerId)
@@ -162,8 +171,8 @@ export class ConnectionLimits {
     const readLimit = (name: string) => parseLimit(brokerValue(layers, name))
     this.#limits = {
       configs,
-      connections: readLimit('max.connections'),
-      ownConnections: readLimit(`${prefix}max.connections`),
+      perBroker: readLimit('max.connections'),
+      perListener: readLimit(`${prefix}max.connections`),
       perSecond: Math.min(readLimit('max.connection.creation.rate'), readLimit(`${prefix}max.connection.creation.rate`)),
       perAddress: readLimit('max.connections.per.ip'),
       overrides: parseOverrides(brokerValue(layers, 'max.connections.per.ip.overrides') ?? ''),

@@ -53,7 +53,14 @@ interface FaultContext {
   history(): RequestHistory
 }
 
-/** The message of an error that ends the run. A suite of scenarios then skips this scenario. */
+/** The numbers for `ApplicationControl.start`. */
+const mainInstance = 1
+const additionalInstance = 2
+
+/**
+ * Thrown if a second instance joins no group although the first one was working. The application then cannot run twice, so the run ends,
+ * and a suite skips this scenario. If the application was already broken, the fault only reports what did not happen.
+ */
 export const secondInstanceFailure =
   'a second instance of the application did not start. This scenario runs two on one computer, which a fixed port or a lock prevents'
 
@@ -82,14 +89,21 @@ export const withMoment = (sentence: string, event: ProtocolEvent | undefined): 
 
 /** Applies a fault, and waits until it is over. */
 export async function playApplicationFault(fault: ApplicationFault, context: FaultContext): Promise<string | undefined> {
-  const { application } = context
   if (fault === 'freeze') return await freeze(context)
-  if (fault === 'start') return await addInstance(context, () => application.start(2))
+  if (fault === 'start') return await addInstance(context, () => context.application.start(additionalInstance))
   if (fault === 'replace') return await replace(context)
+  return await restart(fault, context)
+}
+
+/** Kills or stops the application, and starts it again after the planned duration. */
+async function restart(fault: 'kill' | 'stop', context: FaultContext): Promise<string | undefined> {
+  const { application } = context
   if (fault === 'kill') {
+    // The held requests die with the application, as if it had crashed at that moment.
     await application.kill()
     context.release('discard')
   } else {
+    // A graceful shutdown may wait for the responses to the held requests, so they proceed before it is awaited.
     const stopped = application.stop()
     context.release('proceed')
     await stopped
@@ -97,7 +111,7 @@ export async function playApplicationFault(fault: ApplicationFault, context: Fau
   await expireSessions(context.client)
   await context.waitForDuration()
   const restartedMs = Date.now()
-  application.start(1)
+  application.start(mainInstance)
   // The fault lasts until the application is back, so that deadlines do not include its startup time.
   const isBack = await context.waitFor(({ assignments, fetched, produced }) =>
     [...assignments, ...fetched, ...produced].some(it => isFromApplication(it) && it.atMs > restartedMs),
@@ -105,6 +119,7 @@ export async function playApplicationFault(fault: ApplicationFault, context: Fau
   return isBack ? undefined : 'The application did not resume its work after the restart. --wait gives it more time to start.'
 }
 
+/** Freezes the application, lets a replacement take over its partitions, and then wakes the frozen instance as a zombie. */
 async function freeze(context: FaultContext): Promise<string | undefined> {
   const hasJoined = watchForNewMember(context)
   const zombie = context.application.freeze()
@@ -112,9 +127,10 @@ async function freeze(context: FaultContext): Promise<string | undefined> {
     await expireSessions(context.client)
     context.release('proceed')
     const replacedMs = Date.now()
-    context.application.start(1)
+    context.application.start(mainInstance)
     const hasTakenOver = await context.waitForWork(replacedMs)
-    if (!hasTakenOver && !hasJoined(context.history()) && context.wasWorking) throw new Error(secondInstanceFailure)
+    const hasFailedToStart = !hasTakenOver && !hasJoined(context.history())
+    if (hasFailedToStart && context.wasWorking) throw new Error(secondInstanceFailure)
     await context.waitForDuration()
     if (!hasTakenOver) return 'No replacement took over from the frozen application.'
   } finally {
@@ -137,10 +153,13 @@ function watchForNewMember(context: FaultContext): (history: RequestHistory) => 
   return ({ assignments }) => assignments.some(it => !members.has(it.member))
 }
 
+/** A rolling restart: starts a new instance, waits for it to join, and then stops the old ones. */
 async function replace(context: FaultContext): Promise<string | undefined> {
   const oldMembers = listMembers(context)
   let stopOld: (() => Promise<void>) | undefined
-  const problem = await addInstance(context, () => (stopOld = context.application.startSuccessor()))
+  const problem = await addInstance(context, () => {
+    stopOld = context.application.startSuccessor()
+  })
   if (problem !== undefined) return problem
   await context.waitForWork(Date.now())
   await stopOld?.()
@@ -148,6 +167,7 @@ async function replace(context: FaultContext): Promise<string | undefined> {
   return undefined
 }
 
+/** Calls `start` at once, and waits until the new instance has joined a group or has exited. */
 async function addInstance(context: FaultContext, start: () => void): Promise<string | undefined> {
   const hasJoined = watchForNewMember(context)
   start()

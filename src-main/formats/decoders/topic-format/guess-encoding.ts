@@ -34,15 +34,22 @@ const turkish = /[ðýþ]/i
 export function guessEncoding(candidates: readonly SampledValue[], others: readonly SampledValue[]): Guess {
   // Some values of a binary format look like text by chance, so the candidates must far outnumber the binary values.
   const isTextTopic = candidates.length > 4 * others.filter(isOtherBinary).length
-  const values = candidates.map(({ bytes }) => bytes).filter(bytes => isTextTopic || isMarkup(bytes))
+  // Markup counts as text even in a binary topic.
+  const countsAsText = (bytes: Uint8Array) => isTextTopic || isMarkup(bytes)
+  const values = candidates.map(({ bytes }) => bytes).filter(countsAsText)
   if (values.length === 0) return {}
   const [name, ...alternatives] = rankEncodings(values)
   if (name === undefined) return {}
-  const reason = 'not UTF-8, like other text in this topic'
-  const recognise = (bytes: Uint8Array, isWhole: boolean) =>
-    readText(bytes, isWhole) === undefined && !hasControlBytes(bytes) && (isTextTopic || isMarkup(bytes)) ? reason : undefined
+  // The decoder's `recognise` returns a reason for each value that it should decode, and undefined for the others.
+  const recognise = (bytes: Uint8Array, isWhole: boolean) => {
+    const isUtf8Text = readText(bytes, isWhole) !== undefined
+    const isLegacyText = !isUtf8Text && !hasControlBytes(bytes) && countsAsText(bytes)
+    return isLegacyText ? 'not UTF-8, like other text in this topic' : undefined
+  }
   const decoder = { ...encodedText(name), recognise }
-  if (name === 'windows-1252' && values.some(bytes => turkish.test(bytes.toString('latin1')))) {
+  // The app has no decoder for Turkish, so it can only warn the user, and offer hex.
+  const mayBeTurkish = name === 'windows-1252' && values.some(bytes => turkish.test(bytes.toString('latin1')))
+  if (mayBeTurkish) {
     const unsupported = 'text in another encoding, such as Windows-1254 (Turkish)'
     return { decoder, ambiguity: { current: name, others: [...alternatives, 'hex'], unsupported } }
   }
@@ -52,16 +59,26 @@ export function guessEncoding(candidates: readonly SampledValue[], others: reado
 /** Returns the encodings that fit, the likeliest first; none if the values are not text. */
 function rankEncodings(values: readonly Buffer[]): OtherEncoding[] {
   const latin1 = values.map(bytes => bytes.toString('latin1')).join('\n')
-  const valid = findValidEncodings(values)
-  const likely = valid.filter(({ isScript }) => isScript).map(({ name }) => name)
-  const likelyFirst = [...new Set([...likely, ...valid.map(({ name }) => name)])]
-  const mayBeChinese = commonChinese.test(latin1) && likely.includes('gb18030')
+  // An encoding is valid if it can decode the bytes, and likely if the result also looks like its script.
+  const validResults = findValidEncodings(values)
+  const validEncodings = validResults.map(({ name }) => name)
+  const likelyEncodings = validResults.filter(({ isScript }) => isScript).map(({ name }) => name)
+  const mayBeChinese = commonChinese.test(latin1) && likelyEncodings.includes('gb18030')
   const hasMarkup = values.some(isMarkup)
+
+  // Western text is mostly ASCII, with single accented letters in between.
   const isMostlyAsciiWords = matchShare(latin1, /[\w ]/g) >= 0.5
   if (looksWestern(latin1) && (hasMarkup || isMostlyAsciiWords)) return rankWesternEncodings(latin1, mayBeChinese)
-  if (isClearlyChinese(latin1) && likely[0] === 'gb18030') return ['gb18030']
-  const hasEnoughOfAScript = likely.length > 0 && latin1.length >= 8
-  return hasMarkup || mayBeChinese || hasEnoughOfAScript ? [...likelyFirst, 'windows-1252'] : []
+
+  // With strong evidence for Chinese, the user is offered no alternative.
+  if (isClearlyChinese(latin1) && likelyEncodings[0] === 'gb18030') return ['gb18030']
+
+  // All other values may just as well be binary, so they need some sign of being text.
+  const hasEnoughOfAScript = likelyEncodings.length > 0 && latin1.length >= 8
+  const isText = hasMarkup || mayBeChinese || hasEnoughOfAScript
+  if (!isText) return []
+  const likelyFirst = new Set([...likelyEncodings, ...validEncodings])
+  return [...likelyFirst, 'windows-1252']
 }
 
 /** Replacement, private-use and control characters, which appear when text is decoded with the wrong encoding. */
@@ -87,6 +104,7 @@ function looksWestern(latin1: string): boolean {
   return threeInARowShare <= nonAsciiShare / 8
 }
 
+/** Windows-1252 is Western European, and Windows-1250 Central European. A few Chinese characters within ASCII can look Western too. */
 function rankWesternEncodings(latin1: string, mayBeChinese: boolean): OtherEncoding[] {
   if (!mayBeChinese) return centralEuropean.test(latin1) ? ['windows-1252', 'windows-1250'] : ['windows-1252']
   // A non-ASCII byte right after a letter is more likely an accented letter than the start of a Chinese character.

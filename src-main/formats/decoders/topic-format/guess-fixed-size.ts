@@ -1,11 +1,11 @@
 // Guesses whether sampled keys or values of 2, 4, 8 or 16 bytes are numbers, UUIDs, short text or other binary data. One value rarely
-// tells: 50 41 49 44 is both the text "PAID" and the integer 1346455876. So the whole sample is tested, in this order:
-// 1. Values that are self-describing, such as JSON or CBOR, need no guess.
-// 2. If the topic has text or binary data of many sizes, these values have their size only by chance.
-// 3. If the values are mostly words, they are text. Otherwise, they are numbers or UUIDs.
-// A `SampledValue` is one distinct value, with the `format` that was detected from its bytes alone. Plain text counts as self-describing.
-// The resulting `Guess` may have a `decoder` for the values of this size. If the format is doubtful, it has an `ambiguity`, which names
-// the `current` format and `others` that the user is offered.
+// tells: 50 41 49 44 is both the text "PAID" and the integer 1346455876. So `guessFixedSize` tests all sampled values of a size together.
+//
+// Each `SampledValue` is a distinct value, with the `format` that was detected from its bytes alone. A format is *self-describing* if one
+// value is normally enough to recognise it, as with plain text, JSON or CBOR.
+//
+// The resulting `Guess` has a `decoder` if one should be used for the values of this size. If the guess is doubtful, it has an
+// `ambiguity`: the UI shows the `current` format, and offers the `others`.
 import { hex, uuidDecoder } from '../binary.ts'
 import { textWithSeparators } from '../text.ts'
 import {
@@ -32,8 +32,8 @@ export type FixedSize = (typeof fixedSizes)[number]
 /** The guess that no decoder applies to the whole size, so that the format of each value is detected on its own. */
 const detectEachValue: Guess = {}
 
-/** Matches words in a Western encoding, or the two-byte characters of Chinese and Korean encodings. Few numbers look like this. */
-const wordPattern = /^[\w .,:;!?'/\xc0-\xff-]+$|^(?:[\xa1-\xfe]{2})+$/
+/** Whether a value was detected as text, or could be text in an encoding other than UTF-8. */
+const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedText || isTextName(format)
 
 /** Decides what the distinct sampled values of one size are. The sampled values of other sizes serve as context. */
 export function guessFixedSize(
@@ -42,14 +42,20 @@ export function guessFixedSize(
   otherSizeValues: readonly SampledValue[],
   part: 'key' | 'value' = 'value',
 ): Guess {
-  // Up to four bytes may look like XML or HTML by chance.
+  // 1. Values that reveal their own format need no guess. Up to four bytes may start like XML or JSON (markup) by chance.
   const isRecognisable = ({ bytes, format }: SampledValue) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))
   if (measureFraction(values, isRecognisable) >= nearlyAll) return detectEachValue
+
+  // 2. If the topic has text or binary data of many sizes, these values are more of the same, and have their size only by chance.
   const textGuess = guessTextAmongText(size, values, otherSizeValues)
   if (textGuess !== undefined) return textGuess
   if (isVariableSizeBinary(values, otherSizeValues)) return { decoder: applyHexToSize(size) }
+
+  // 3. The size is no coincidence, so the default guess is numbers or UUIDs.
   const unrecognisedValues = values.filter(({ format }) => !isSelfDescribing(format)).map(({ bytes }) => bytes)
   const binaryGuess = size === 16 ? guessUuid(unrecognisedValues) : guessNumber(size, unrecognisedValues, otherSizeValues, part)
+
+  // 4. Two kinds of text fail step 1, and override that default: words that are not in UTF-8, and text with binary outliers.
   return guessEncodedWords(values, binaryGuess) ?? guessTextWithOutliers(size, values) ?? binaryGuess
 }
 
@@ -90,6 +96,7 @@ function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[])
   const areRepeated = countRecords(texts) >= 3 * texts.length
   if (!areRepeated && isCounterThatLooksLikeText(size, values)) return undefined
   if (isCertainlyText(size, texts.length, areRepeated)) return detectEachValue
+  // The values are shown as text, and the user is offered integers instead.
   return { ambiguity: { current: texts[0]?.format ?? 'text', others: [integerDecoders[size].name] } }
 }
 
@@ -117,9 +124,6 @@ function isCounterThatLooksLikeText(size: FixedSize, values: readonly SampledVal
   return measureFraction(outliers, it => textPrefixes.has(withoutLastByte(it))) > 0.5
 }
 
-/** Whether a value was detected as text, or could be text in an encoding other than UTF-8. */
-const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedText || isTextName(format)
-
 /**
  * Detects words that are not in UTF-8, such as "Köln" in Latin-1, and returns undefined for other values. Such words need no decoder for
  * their size, because they are treated like any other text. If there are only a few, they may still be numbers, so the user is offered
@@ -135,22 +139,25 @@ function guessEncodedWords(values: readonly SampledValue[], binaryGuess: Guess):
   const binaryValues: SampledValue[] = []
   const encoding = guessEncoding(encodedTexts, binaryValues).decoder?.name
   if (encoding === undefined) return undefined
-  const { decoder: binaryDecoder = hex, ambiguity } = binaryGuess
-  const mayBeNumbers = values.length < convincingCount && binaryDecoder.name !== 'hex'
+  const binaryFormat = (binaryGuess.decoder ?? hex).name
+  const mayBeNumbers = values.length < convincingCount && binaryFormat !== 'hex'
   if (!mayBeNumbers) return detectEachValue
-  return { ambiguity: { current: encoding, others: [binaryDecoder.name, ...(ambiguity?.others ?? [])] } }
+  const otherBinaryFormats = binaryGuess.ambiguity?.others ?? []
+  return { ambiguity: { current: encoding, others: [binaryFormat, ...otherBinaryFormats] } }
 }
 
+/** Matches words in a Western encoding, or the two-byte characters of Chinese and Korean encodings. Few numbers look like this. */
+const wordPattern = /^[\w .,:;!?'/\xc0-\xff-]+$|^(?:[\xa1-\xfe]{2})+$/
+
 function looksLikeWord({ bytes, format }: SampledValue): boolean {
-  // Sixteen bytes that are not a UUID cannot be a number, so any text counts.
+  // No number has 16 bytes, and the format `hex` means that they were not detected as a UUID either. So any text counts as a word.
   const cannotBeNumber = format === 'hex' && bytes.length === 16
   return isTextName(format) || cannotBeNumber || wordPattern.test(bytes.toString('latin1'))
 }
 
+/** Guesses UUIDs if most of these values of 16 bytes look like one, and otherwise hex. */
 function guessUuid(values: readonly Buffer[]): Guess {
   const isUuid = (bytes: Uint8Array) => recogniseWhole(uuidDecoder, bytes) !== undefined
-  return {
-    decoder:
-      measureFraction(values, isUuid) > 0.5 ? restrictDecoderToSize(uuidDecoder, 16, { isTypical: isUuid }) : applyHexToSize(16),
-  }
+  const areMostlyUuids = measureFraction(values, isUuid) > 0.5
+  return { decoder: areMostlyUuids ? restrictDecoderToSize(uuidDecoder, 16, { isTypical: isUuid }) : applyHexToSize(16) }
 }

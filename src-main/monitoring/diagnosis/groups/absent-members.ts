@@ -32,22 +32,34 @@ export function findAbsentMembers({ members, clientActivity, progress, nowMs }: 
   // `nowMs` is when the group's offsets were sampled. If the client activity is much newer, the computer has been asleep in between, and
   // the members could not send anything.
   if (clientActivity === undefined || clientActivity.asOfMs - nowMs > silentMinMs) return []
-  return members.flatMap((consumer): Absence[] => {
-    const { activity } = consumer
-    // `end` is set if the member has left the group or was expelled.
-    if (activity === undefined || activity.member.end !== null) return []
-    const { disconnectedMs, joiningSinceMs, lastMs } = activity.member
-    // Silence only counts since the observation began, the computer woke up, or the sampling was last interrupted. A change of the
-    // coordinator is such an interruption, because a member needs time to find the new one.
-    const lastInterruptionMs = progress.watchedSinceMs === progress.startedMs ? 0 : progress.watchedSinceMs
-    const silentSinceMs = Math.max(lastMs, clientActivity.sinceMs, clientActivity.resumedMs, lastInterruptionMs)
-    const isSilent = clientActivity.asOfMs - silentSinceMs >= computeSilenceLimitMs(activity.member)
+  // Silence only counts since the observation began, the computer woke up, or the sampling was last interrupted. A change of the
+  // coordinator is such an interruption, because a member needs time to find the new one.
+  const wasSamplingInterrupted = progress.watchedSinceMs !== progress.startedMs
+  const lastInterruptionMs = wasSamplingInterrupted ? progress.watchedSinceMs : 0
+  const observedSinceMs = Math.max(clientActivity.sinceMs, clientActivity.resumedMs, lastInterruptionMs)
+  return members.flatMap(consumer => detectAbsence(consumer, observedSinceMs, clientActivity.asOfMs) ?? [])
+}
+
+/** Judges one member by its requests in the period from `observedSinceMs` to `asOfMs`. */
+function detectAbsence(consumer: MemberContext, observedSinceMs: number, asOfMs: number): Absence | undefined {
+  const { activity } = consumer
+  // `end` is set if the member has left the group or was expelled.
+  if (activity === undefined || activity.member.end !== null) return undefined
+  const { disconnectedMs, joiningSinceMs, lastMs: lastRequestMs } = activity.member
+  const silenceMs = asOfMs - Math.max(lastRequestMs, observedSinceMs)
+  const isSilent = silenceMs >= computeSilenceLimitMs(activity.member)
+
+  const isConnected = disconnectedMs === null
+  if (isConnected) {
     // A member that is waiting for the others in a rebalance is expected to be silent.
     const isJoining = joiningSinceMs !== null
-    if (disconnectedMs === null) return isSilent && !isJoining ? [{ consumer, activity, how: 'silent', sinceMs: lastMs }] : []
-    const isGone = clientActivity.asOfMs - disconnectedMs >= reconnectedWithinMs && (isSilent || hasClosedConnections(activity))
-    return isGone ? [{ consumer, activity, how: 'gone', sinceMs: disconnectedMs }] : []
-  })
+    return isSilent && !isJoining ? { consumer, activity, how: 'silent', sinceMs: lastRequestMs } : undefined
+  }
+
+  // One closed connection does not prove that the member is gone. It must also be silent, or have closed its other connections.
+  const hadTimeToReconnect = asOfMs - disconnectedMs >= reconnectedWithinMs
+  const isGone = hadTimeToReconnect && (isSilent || hasClosedConnections(activity))
+  return isGone ? { consumer, activity, how: 'gone', sinceMs: disconnectedMs } : undefined
 }
 
 /** A member is silent after 2.5 heartbeat intervals. Until that interval has been measured, half of the session timeout is used. */
@@ -61,16 +73,20 @@ function computeSilenceLimitMs({ heartbeatIntervalMs, sessionTimeoutMs }: Member
  * connections that fetched the member's partitions are closed.
  */
 function hasClosedConnections({ client, member, position: findFetchPosition }: MemberActivity): boolean {
-  const positions = (member.assigned ?? []).flatMap(it => findFetchPosition(it) ?? [])
-  return (client?.connections ?? 0) === 0 || (positions.length > 0 && positions.every(it => !it.isConnected))
+  const fetchPositions = (member.assigned ?? []).flatMap(it => findFetchPosition(it) ?? [])
+  const areFetchConnectionsClosed = fetchPositions.length > 0 && fetchPositions.every(it => !it.isConnected)
+  const areAllConnectionsClosed = (client?.connections ?? 0) === 0
+  return areAllConnectionsClosed || areFetchConnectionsClosed
 }
 
 /** Returns one draft for the members that are gone, and one for those that are silent. */
-export const describeAbsences = (context: GroupContext, absences: readonly Absence[]): Draft[] =>
-  [...groupedBy(absences, it => it.how).values()].map(absencesOfKind =>
-    describeAbsence(context, absencesOfKind, absences.length < context.members.length),
-  )
+export function describeAbsences(context: GroupContext, absences: readonly Absence[]): Draft[] {
+  const hasOtherMembers = absences.length < context.members.length
+  const absencesByKind = groupedBy(absences, it => it.how)
+  return [...absencesByKind.values()].map(absencesOfKind => describeAbsence(context, absencesOfKind, hasOtherMembers))
+}
 
+/** Describes members that are all absent in the same way. The times in the text are those of the first. */
 function describeAbsence(context: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean): Draft {
   const { activity, how, sinceMs } = absences[0] as Absence
   const members = absences.map(it => it.consumer)
@@ -92,6 +108,7 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
       evidence: `The last one came ${silence} ago, and the connection is still open. ${handover}`,
       cure: 'Check whether the process is blocked or has lost its network.',
     })
+  // Kafka Streams and static members normally disconnect without leaving, so for them this is only a hint.
   const isStreams = absences.every(it => isStreamsMember(it.activity.member))
   const isStatic = members.every(it => it.member.instanceId !== null)
   return groupDraft(context, {
@@ -103,12 +120,14 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
       : 'This is harmless if it was stopped on purpose.',
     sentence: `${subject} disconnected without leaving ${context.name}.`,
     evidence: `The last heartbeat came ${silence} ago. ${handover}`,
-    cure: isStreams
-      ? 'To hand over its partitions at once, close it with CloseOptions that leave the group.'
-      : isStatic
-        ? 'Start it again. As a static member, it gets its partitions back without a rebalance.'
-        : 'Find out why it exited. A consumer that is closed before its process exits hands over its partitions at once.',
+    cure: suggestFixForGoneMember({ isStreams, isStatic }),
   })
+}
+
+function suggestFixForGoneMember({ isStreams, isStatic }: { readonly isStreams: boolean; readonly isStatic: boolean }): string {
+  if (isStreams) return 'To hand over its partitions at once, close it with CloseOptions that leave the group.'
+  if (isStatic) return 'Start it again. As a static member, it gets its partitions back without a rebalance.'
+  return 'Find out why it exited. A consumer that is closed before its process exits hands over its partitions at once.'
 }
 
 /** Prefers the assignment that was observed in the member's requests, because the coordinator reports none during a rebalance. */

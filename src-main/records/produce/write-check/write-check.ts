@@ -1,10 +1,8 @@
-// Checks records before they are produced. A "part" is a record's key or value. There are two checks:
-// - Rules: a schema in the registry may have rules, such as field encryption, which Brokerbench does not execute. A record that would
-//   skip them is rejected.
-// - Format: a part that does not look like the topic's records, such as plain JSON in an Avro topic, gets a warning, if possible with an
-//   "offer" to encode it in the topic's format.
-// A "framing" is how a part names its schema, such as Confluent's magic byte and schema id. An "envelope" is a framing with its schema.
-// A record's "origin" is the topic and registry that its schema ids refer to. It differs from the target only for copied records.
+// Checks records before they are produced. There are two checks, each for both *parts* of a record: its key and its value.
+// - Rules (`admit`): a schema in the registry may have rules, such as field encryption, which Brokerbench does not execute. A record that
+//   would skip them is rejected.
+// - Format (`findWarnings`): a part that does not look like the topic's records, such as plain JSON in an Avro topic, gets a warning.
+// A `WriteCheck` knows the topic's format, so it also encodes the user's text in that format (`loadEncoders` and `encode`).
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteWarning } from '../../../contract/views/records.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
@@ -24,15 +22,13 @@ export const checkedRecordsMax = 200
 
 type Part = (typeof recordParts)[number]
 
-/**
- * The checks for one topic. `admit` checks the rules, and must be called wherever records are produced. `findWarnings` checks the format,
- * by comparing records with a sample of the topic and with the topic's subjects in the registry.
- */
+/** The checks for one topic. `admit` must be called wherever records are produced. */
 export class WriteCheck {
   /** If false, `admit` accepts everything, and need not be awaited for each record. */
   readonly mayReject: boolean
   /** What a sample of the topic's records and its subjects show about its format. */
   readonly #topicUsage: TopicUsage
+  /** The schemas whose rules apply to the keys and to the values, or why those could not be looked up. */
   readonly #rules: Readonly<Record<Part, PartRules>>
   /** Where the encoders find schemas. */
   readonly #sources: EncoderSources
@@ -54,10 +50,7 @@ export class WriteCheck {
     this.#formatCheck = new FormatCheck(usage, this.#encoders)
   }
 
-  /**
-   * Reads the topic's rules, if there is a registry. This never throws. If the rules cannot be read, `findWarnings` or `admit` reports
-   * that later.
-   */
+  /** Reads the topic's rules, if there is a registry. Never throws: `findWarnings` or `admit` reports a failed lookup later. */
   static async open(target: WriteTarget): Promise<WriteCheck> {
     const usage = new TopicUsage(target)
     const [key, value] = await Promise.all([readRules(usage, 'key'), readRules(usage, 'value')])
@@ -65,15 +58,17 @@ export class WriteCheck {
   }
 
   /**
-   * Returns the encoders for the key and value of a produce request. If the request specifies no envelope for a part, the topic's usual
-   * one is used. Throws BAD_INPUT, or REFUSED for a schema with rules.
+   * Returns the encoders for the key and value of a produce request. Throws BAD_INPUT, or REFUSED for a schema with rules.
+   * A part's `envelope` says how it names its schema, such as with Confluent's magic byte and schema id. If the request has none, the
+   * encoder imitates the topic's records.
    */
   async loadEncoders(request: Omit<Parameters<typeof loadRequestEncoders>[0], 'topic'>): Promise<PartEncoders> {
     const { topic } = this.#topicUsage.target
     const encoders = await loadRequestEncoders({ ...request, topic }, this.#sources)
     for (const part of recordParts) {
-      const needsTopicFraming = request[part]?.encoding === 'registry' && request[part].envelope === undefined
-      if (needsTopicFraming) await this.#formatCheck.noteFramingNotSpecified(part)
+      const isEnvelopeGuessed = request[part]?.encoding === 'registry' && request[part].envelope === undefined
+      // This lets `findWarnings` warn the user if the guess is risky.
+      if (isEnvelopeGuessed) await this.#formatCheck.noteFramingNotSpecified(part)
     }
     return encoders
   }
@@ -81,19 +76,21 @@ export class WriteCheck {
   /**
    * Throws REFUSED if the record would skip a rule of the topic. A rule counts as applied if the schema that the record names has it too,
    * because the serializer that encoded the record has then executed it.
+   * `origin` is the topic and registry to which the record's schema ids refer. It is given only for a record that is being copied.
    */
   async admit(record: EncodedRecord, origin: RecordOrigin = this.#topicUsage.origin): Promise<void> {
     if (!this.mayReject) return
     for (const part of recordParts) {
       if (record[part] === null) continue
       const rules = this.#rules[part]
-      assertRulesAreKnown(rules, part, record)
+      rejectPlainTextIfRulesAreUnknown(rules, part, record)
       if (!hasRules(rules)) continue
-      assertRulesAreApplied(rules, await findSchema(origin, part, toBytes(record)))
+      const ownSchema = await findOwnSchema(origin, part, toBytes(record))
+      assertRulesAreApplied(rules, ownSchema)
     }
   }
 
-  /** Returns at most one warning for the keys and one for the values. */
+  /** Compares the records with a sample of the topic and with its subjects. Returns at most one warning for keys and one for values. */
   async findWarnings(allRecords: readonly EncodedRecord[], options: FormatCheckOptions = {}): Promise<WriteWarning[]> {
     const records = allRecords.slice(0, checkedRecordsMax).map(toBytes)
     return records.length === 0 ? [] : await this.#formatCheck.findWarnings(records, options)
@@ -120,7 +117,7 @@ export const toEncodedRecord = ({ key, value, headers }: WrittenBytes): EncodedR
   headers: headers.map(header => ({ key: header.name, value: header.value })),
 })
 
-/** Returns the warnings of a bulk write as sentences, with the name of the encoding that would resolve them. */
+/** Returns the warnings of a bulk write as sentences. A warning may `offer` an encoding that resolves it, which becomes `encodeAs`. */
 export function summarizeWarnings(warnings: readonly WriteWarning[]): { warnings: string[]; encodeAs?: string } {
   const encodeAs = warnings.findLast(it => it.offer !== undefined)?.offer?.name
   return { warnings: warnings.map(it => it.text), ...(encodeAs !== undefined && { encodeAs }) }
@@ -136,7 +133,7 @@ const hasRules = ({ subjectSchema, recentSchema }: PartRules): boolean =>
 const mayHaveRules = (rules: PartRules): boolean => hasRules(rules) || rules.lookupProblem !== undefined
 
 /** If the rules could not be read, plain text is rejected: no serializer has processed it, so it would skip any rule that exists. */
-function assertRulesAreKnown({ lookupProblem }: PartRules, part: Part, record: EncodedRecord): void {
+function rejectPlainTextIfRulesAreUnknown({ lookupProblem }: PartRules, part: Part, record: EncodedRecord): void {
   if (lookupProblem === undefined || !isPlainText(part, record)) return
   throw new FailureError({
     code: 'UNREACHABLE',
@@ -163,11 +160,12 @@ function findBindingSchema(
   return ownSchema === undefined ? recentSchema : undefined
 }
 
+/** Text is not plain if a header names its schema, because a serializer has then written it. */
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>
   decodeIfText(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
 /** Returns the schema that the record's key or value names, if it can be loaded. */
-async function findSchema(origin: RecordOrigin, part: Part, record: WrittenBytes): Promise<RegisteredSchema | undefined> {
+async function findOwnSchema(origin: RecordOrigin, part: Part, record: WrittenBytes): Promise<RegisteredSchema | undefined> {
   const schemaKey = findUsedFraming(origin, part, record)?.schema
   if (schemaKey === undefined) return undefined
   await origin.schemas?.load([schemaKey])

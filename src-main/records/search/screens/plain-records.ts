@@ -1,8 +1,10 @@
 // A search first looks for its text (the "needle") in the raw bytes of a record. If the bytes lack it, the record can be skipped, but
 // only if the record is "plain": decoding it cannot reveal the needle. This file decides that, for every record of a scan.
 // Examples, for the needle `42`: the text `{"id":7}` is plain. The bytes 00 00 00 2a are not, because they may be shown as the integer 42.
-// A "part" is a record's key or value. An Avro or Protobuf part is plain if none of its fields can show the needle. Any other part is
-// plain if it is text that is shown as it is stored.
+//
+// A record is plain if its key and its value (its "parts") and its headers are. A part can be plain in two ways:
+// - It has an Avro or Protobuf schema, and a scan of its fields shows that none of them can reveal the needle.
+// - It is text that is shown as it is stored.
 import type { RecordCursor } from '../../../../broker-core/kafka/records/record-reader.ts'
 import { createPlainTextTest } from '../../../formats/decoders/text.ts'
 import type { PayloadPart } from '../../reading/missing-schemas.ts'
@@ -17,7 +19,10 @@ export type IsPlain = (from: number, to: number) => boolean
 /** Whether the record at which the batch's cursor currently points is plain. */
 type RecordTest = () => boolean
 
-/** Prepares what depends only on the needle. The returned function is called once per batch, and creates the test for its records. */
+/**
+ * The test is built in three stages, so that no work is repeated: call this once per search, its result once per batch, and the result of
+ * that once per record.
+ */
 export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => RecordTest {
   // `decodedParts` lists where the search also looks at the decoded text: in the key, the value or the headers.
   const { bytes, decodedParts } = needle
@@ -26,24 +31,23 @@ export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (c
   const { decoding } = fields
   const key = preparePartCheck('key', needle, fields)
   const value = preparePartCheck('value', needle, fields)
-  // A header may hold the schema id of a key or value that looks like text. Such a header is binary, so it makes the record not plain.
+  // Headers matter even if they are not searched: one may name the schema of a key or value that merely looks like text.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const createHeadersTest = compilePlainHeadersTest(needle, fields)
   const needleText = Buffer.from(bytes).toString('latin1')
-  // A search for the name of a JSON field never matches in a hex dump or a number.
-  const isJsonName = needle.isJsonName === true
-  const occursOnlyInText = isJsonName || !mayOccurInDisplayOfBinary(needleText)
+  const { mayBeInHexDump, mayBeInNumber } = classifyNeedle(needle, needleText)
   // The bytes of a binary number may look like text by chance. That matters only if the needle could occur in the number's digits.
-  const mayBeInNumber = !isJsonName && onlyNumberCharacters.test(needleText)
   const findNumberSizes = ({ part, isSearched }: PartCheck): NumberSizes =>
     isSearched && mayBeInNumber ? decoding.numberSizes(part) : noNumberSizes
+
   return cursor => {
     const isPlainText = createPlainTextTest(cursor.bytes)
-    // The test for JSON is quicker, but it accepts values that may be shown in hex. So it needs a needle that occurs only in text.
-    const isPlainValueText = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlainText, needleText) : isPlainText
+    // The test for JSON is quicker, but may accept a binary value that only starts like JSON. Such a value is shown as a hex dump.
+    const isPlainValueText = mayBeInHexDump ? isPlainText : createPlainJsonTest(cursor.bytes, isPlainText, needleText)
     const isKeyPlain = createKeyTest(key, needle, findNumberSizes(key), isPlainText)
     const isValuePlain = createValueTest(value, findNumberSizes(value), isPlainValueText)
     const areHeadersPlain = createHeadersTest(cursor, isPlainText)
+
     return () => {
       // A null key or value has a negative length.
       if (key.isSearched && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
@@ -65,11 +69,16 @@ const onlyHexDigitsAndSigns = /^[\da-f+-]*$/i
 /** Matches a space, a control character or a non-ASCII character. */
 const outsideVisibleAscii = /[^!-~]/
 
-/** Whether the needle could be found in a hex dump or a number, although the raw bytes lack it. */
-function mayOccurInDisplayOfBinary(needleText: string): boolean {
+/** Binary data is shown as a hex dump or as a number. This tells whether the needle could be found there, although the bytes lack it. */
+function classifyNeedle({ isJsonName }: Needle, needleText: string): { mayBeInHexDump: boolean; mayBeInNumber: boolean } {
+  // A search for the name of a JSON field can match only in JSON.
+  if (isJsonName === true) return { mayBeInHexDump: false, mayBeInNumber: false }
   // A hex dump shows a dot for each unprintable byte.
   const hasDot = needleText.includes('.')
-  return hasDot || onlyHexDigitsAndSigns.test(needleText) || outsideVisibleAscii.test(needleText)
+  return {
+    mayBeInHexDump: hasDot || onlyHexDigitsAndSigns.test(needleText) || outsideVisibleAscii.test(needleText),
+    mayBeInNumber: onlyNumberCharacters.test(needleText),
+  }
 }
 
 /** For testing whether the chosen decoder shows text as text. It has five bytes, because no binary number has that size. */
@@ -102,8 +111,12 @@ function preparePartCheck(part: PayloadPart, { bytes, decodedParts, isJsonName }
 const createKeyTest =
   (key: PartCheck, needle: Needle, numberSizes: NumberSizes, isPlain: IsPlain) =>
   (cursor: RecordCursor): boolean => {
-    // `matchesKey` finds keys that match when they are decoded in another way, such as the integer 42 for the needle `42`.
-    if (hasKnownSchema(key, cursor)) return doFieldsLackNeedle(key, cursor) && needle.matchesKey?.(cursor.key()) !== true
+    if (hasKnownSchema(key, cursor)) {
+      if (!doFieldsLackNeedle(key, cursor)) return false
+      // A key can also match when it is read without its schema, for example as the integer 42 for the needle `42`.
+      const matchesInOtherFormat = needle.matchesKey?.(cursor.key()) === true
+      return !matchesInOtherFormat
+    }
     const { keyAt, keyLength } = cursor
     if (!key.mayBeText || isNumberSize(numberSizes, keyLength)) return false
     return keyLength === 0 || isPlain(keyAt, keyAt + keyLength)

@@ -1,15 +1,15 @@
-// The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the values.
+// The tree of a topic's fields, which holds the state for masking its records.
 // For `{"items": [7], "visits": {"ada": 3}}`, the node `value` has the members `value.items` and `value.visits`. One node stands for
 // all elements of the array (`value.items[]`), one for all values of the map (`value.visits.*`), and one for all its keys.
+// The user's *rules* say which paths to mask or to keep, such as `value.user.email`.
 //
-// Terms:
-// - A *rule* is the user's instruction to mask, or to keep, the field at a path such as `value.user.email`.
-// - A field name (`visits`) is kept, but a *map key* (`ada`) is data, and is masked. *Plain JSON* has no schema to tell them apart.
-// - A name is *reviewed* if a schema declares it, a rule mentions it or the user has confirmed it. For any other name, `decideNames`
-//   guesses after the survey whether it is a field name or a map key.
-// - The *sample* is extra records of the topic that the survey may read. They only help to classify names and values, and are not written.
-//
-// The classes mostly hold state: the two passes and `decideNames`, which are in other files, set their public fields.
+// The hard part is that a field name (`visits`) must be kept, while a *map key* (`ada`) is data and must be masked. Plain JSON has no
+// schema to tell them apart. A name is certainly a field name, or *reviewed*, if a schema declares it, a rule spells it out, or the user
+// has confirmed it. The other names have to be guessed, so masking takes three steps:
+// 1. The *survey* walks the records and builds the tree. For now, an unreviewed name such as `ada` gets a node, like a field.
+// 2. `decideNames` guesses from the survey's counts which of those names are map keys, and merges their nodes into `visits.*`.
+// 3. The second pass walks the records again, and masks them.
+// These steps are in other files, and set the public fields of the classes here.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
 import type { Domain, LeafType } from '../pseudonyms/domain.ts'
@@ -58,7 +58,7 @@ export interface FieldVisitor {
 /** What is masked where no rule applies. `private fields` are those whose name or values look private. */
 type DefaultMasking = 'everything' | 'private fields' | 'nothing'
 
-/** Once a tree or an object reaches one of these limits, further names are treated as map keys. */
+/** These limits bound the tree's memory. Once a tree or an object reaches one of them, further names are treated as map keys. */
 const nodesMax = 100_000
 const membersMax = 5_000
 const unreviewedMembersMax = 2_000
@@ -89,7 +89,7 @@ export class FieldTree {
   readonly confirmedNames: ReadonlySet<string> | undefined
   /** While true, names in JSON are only counted. `decideNames` then decides which of them are map keys. */
   isSurveying = true
-  /** True while the survey is reading the sample. */
+  /** True while the survey is reading the *sample*: extra records that only help to classify names and values, and are not written. */
   isSampling = false
   /** Collects the unreviewed names of the current record, to compare them with its masked values. Undefined if that is not needed. */
   unreviewedNamesInRecord: Set<string> | undefined
@@ -196,7 +196,7 @@ export class FieldNode extends MapKeyTracker {
   // What the two passes have learned about the values.
 
   readonly stats = new SurveyedFieldStats()
-  /** True if the field occurred only in the sample. */
+  /** True if the field occurred only in the sample (see `FieldTree.isSampling`), so that no written record has it. */
   isOnlyInSample: boolean
   /** What the second pass has written. */
   tally: FieldTally | undefined
@@ -290,6 +290,7 @@ export class FieldNode extends MapKeyTracker {
 
   #getMapValueNode(): FieldNode {
     if (this.unnamedChildren.mapValue === undefined) {
+      // `stepIntoMember` advances the pending rules by one name. `ownRule` ends at the child, and `pendingRules` continue inside it.
       const { ownRule, pendingRules } = stepIntoMember(this.#pendingRules, '*')
       this.unnamedChildren.mapValue = new FieldNode(this.tree, `${this.path}.*`, pendingRules, ownRule ?? this.rule)
     }
@@ -327,6 +328,7 @@ export class FieldNode extends MapKeyTracker {
     const existingMember = this.members.get(name)
     if (existingMember !== undefined) return existingMember
     const isReviewed = this.#isNameReviewed(name)
+    // A rule can only apply to a name that has its own node.
     if (this.isNamedByRule(name)) return this.#addMember(name, { isReviewed })
     if (isReviewed && this.#mayAddMember(name, membersMax)) return this.#addMember(name, { isReviewed })
     // After the survey, all field names are known, so any other name is a map key.
@@ -340,6 +342,7 @@ export class FieldNode extends MapKeyTracker {
 
   /** Adds a name that gets no member to the statistics of this node's map keys. */
   #surveyMapKey(name: string): void {
+    // These statistics are in the base class. It also keeps some examples of masked names, with the reason (`noteReplaced`).
     this.hasUntrackedNames ||= this.members.size >= unreviewedMembersMax
     if (name.length <= nameCharsMax) this.countMapKey(name, 1)
     // Only a limited number of different keys is counted. For those, the tree also counts the records that have them.

@@ -1,7 +1,7 @@
 // Chooses the *verdict* for a group in which the diagnosis has found no problem. A verdict is the headline of the group's page, such as
-// "The group is catching up.", with a tone and an explanation. A list of rules is tried in order, and the first that applies wins.
-// Two situations become problems (*findings*) if they last: a group has a backlog, or a streams group is not ready. The two `check…`
-// functions at the end of the file report these. They return *drafts*, which are findings before they have been merged and ranked.
+// "The group is catching up.", with a tone and an explanation. The `judge…` functions return verdicts.
+// Two situations are normal at first, but become problems if they last: a backlog, and a streams group that is not ready. The two `check…`
+// functions at the end of the file report these as *findings*. A `Draft` is a finding that has not been merged with the others yet.
 import { formatSlowRate } from '../../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../../contract/views/findings.ts'
 import { secondsToCatchUp } from '../../../../contract/lag.ts'
@@ -21,17 +21,21 @@ import { judgeNoOffsets, judgeUnreadableEndOffsets } from '../unknown-lag-verdic
 
 type Rule = (context: ContextWithTrend) => Verdict | undefined
 
-/** Each rule returns a verdict, or undefined if it doesn't apply. */
+/** Each rule returns a verdict, or undefined if it doesn't apply. The first that applies wins. */
 const rules: readonly Rule[] = [
+  // The group cannot consume, has no known lag, or has nobody consuming. A low lag must not be reported as keeping up then.
   judgeNotReady,
   judgeUnreadableEndOffsets,
   judgeNoOffsets,
   judgeNoConsumers,
+  // The lag is normal for the group's traffic and commit interval, so it needs no explanation.
   judgeKeepingUpWithTrend,
+  // The lag is higher than normal. These rules name a circumstance that explains it.
   judgeRebalancing,
   judgeUnassigned,
   judgeStandaloneConsumer,
   judgeCommitPause,
+  // Nothing explains the lag, but it is shrinking.
   judgeCatchingUp,
 ]
 
@@ -47,6 +51,7 @@ export function verdictWithoutFindings(context: ContextWithTrend): Verdict {
   return plainVerdict('info', `The lag is ${describeLag(context)}.`, explainUnknownTrend(context))
 }
 
+/** The explanation for a lag about which nothing more can be said yet. */
 function explainUnknownTrend({ consumeRate, partitions, trend }: ContextWithTrend): string {
   if (hasUnknownLag(partitions)) return describeUnknownLag(partitions)
   if (consumeRate === null) return 'The consume rate is not known yet.'
@@ -59,11 +64,11 @@ function judgeNotReady({ detail }: GroupContext): Verdict | undefined {
   return isNotReady(detail.summary.state) ? plainVerdict('info', 'The group is not ready.', notReadyReason) : undefined
 }
 
-/** Says that the group is keeping up if its commits are on time. If its lag is slowly growing nevertheless, it says that instead. */
+/** Applies if the lag is normal. "The group is keeping up" would mislead if that lag is slowly growing, so the verdict then says so. */
 function judgeKeepingUpWithTrend(context: ContextWithTrend): Verdict | undefined {
   const verdict = judgeKeepingUp(context)
-  const areCommitsOnTime = verdict?.tone === 'good'
-  if (!areCommitsOnTime || context.trend !== 'growing') return verdict
+  const isKeepingUp = verdict?.tone === 'good'
+  if (!isKeepingUp || context.trend !== 'growing') return verdict
   const rate = formatSlowRate(context.trendPerSecond ?? 0)
   return plainVerdict(
     'info',
@@ -81,7 +86,10 @@ function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undef
   )
 }
 
-/** Mentions partitions that have lag and no member. That becomes a finding after a while, and until then its text is the verdict. */
+/**
+ * Applies if partitions have lag and no member. `checkUnassigned` normally reports that only after a while. Here it is called without that
+ * delay, to borrow its text.
+ */
 function judgeUnassigned(context: GroupContext): Verdict | undefined {
   const waitedMinMs = 0
   const [finding] = checkUnassigned(context, waitedMinMs)
@@ -104,7 +112,7 @@ export function checkLag(context: ContextWithTrend): Draft[] {
   // A partition has a backlog while its records have to wait for more than one commit. The oldest backlog counts.
   const backlogSinceMs = partitions.reduce((earliest, it) => Math.min(earliest, it.progress?.backlogSinceMs ?? nowMs), nowMs)
   if (nowMs - backlogSinceMs < minStallThresholdMs) return []
-  // The group is not too slow if it has no consumers, or if its commits are on time.
+  // The group is not too slow if it has no consumers, or if its lag is normal.
   const hasOtherExplanation = judgeNoConsumers(context) !== undefined || judgeKeepingUpWithTrend(context) !== undefined
   if (hasOtherExplanation) return []
   const slowness = explainSlowness(context)
