@@ -1,6 +1,7 @@
-// All trackers of client activity for one broker or proxy. Each tracker follows one subject, such as commits or group members, in a table
-// with a size limit. Most have `observers`: callbacks for the requests and responses of certain APIs. This file connects the trackers to
-// each other, and does what applies to all of them: finding the observers of an API, reading the results, and resetting them.
+// All trackers of client activity for one broker or proxy. Each tracker follows one subject, such as commits or group members. Most keep
+// their rows in a `table` with a size limit, which evicts the least recently used rows and counts them in `forgotten`.
+// A tracker gets its data in one of two ways. If it follows certain APIs, such as Produce, it has `observers`: callbacks for their requests
+// and responses. The others, such as `clients` and `errors`, follow no particular API, and are called directly by their users.
 import type { Compression } from '../kafka/env/codec.ts'
 import type { Api } from '../kafka/protocol/api.ts'
 import { AuthenticationTracker } from './authentications.ts'
@@ -29,8 +30,11 @@ const noObservers: readonly ApiObserver[] = []
 
 export class TrafficTrackers {
   readonly clients = new ClientTracker()
+  /** Knows which clients were authenticated, and which were rejected. It is reported as `access`. */
   readonly signIns = new AuthenticationTracker(this.clients)
+  /** The topologies of Kafka Streams groups. */
   readonly topologies = new StreamsTopologies()
+  /** Counts the clients that have used the wrong port, such as an HTTP client on a broker's listener. */
   readonly wrongPorts = new WrongPortTracker()
   readonly transactionalIds = new TransactionalIdTracker()
   /** Detects that this process was suspended, as when the computer slept. */
@@ -59,7 +63,8 @@ export class TrafficTrackers {
     this.consumed = new FetchTracker(options.topicNames)
     this.#offsets = new OffsetTracker(options.topicNames, this.consumed)
     this.#produced = new ProduceTracker(options.topicNames, options.compression)
-    // Observers are called in this order. `members` must come before `#incidents`, which adds the reason to a member's departure.
+    // These are all trackers that have observers, in the order in which they are called. `members` must come before `#incidents`, which
+    // adds the reason to a member's departure.
     const observingTrackers = [
       this.#produced,
       this.#producers,
@@ -72,9 +77,8 @@ export class TrafficTrackers {
       this.#metadata,
       this.history,
     ]
-    for (const tracker of observingTrackers)
-      for (const observer of tracker.observers)
-        this.#observers.set(observer.api.key, [...this.listObservers(observer.api), observer])
+    for (const observer of observingTrackers.flatMap(tracker => tracker.observers))
+      this.#observers.set(observer.api.key, [...this.listObservers(observer.api), observer])
   }
 
   listObservers(api: Api): readonly ApiObserver[] {
@@ -85,8 +89,7 @@ export class TrafficTrackers {
   activity(scope: Scope, nowMs: number): Omit<ClientActivity, 'asOfMs' | 'sinceMs' | 'startedMs'> {
     return {
       resumedMs: this.pauses.resumedMs,
-      // The number of rows that full tables have evicted.
-      forgotten: this.#listTables().reduce((sum, table) => sum + table.forgotten, 0),
+      forgotten: this.#countEvictedRows(),
       clients: this.clients.activity(scope, nowMs),
       produced: this.#produced.activity(scope, nowMs),
       producers: this.#producers.activity(scope, nowMs),
@@ -106,7 +109,10 @@ export class TrafficTrackers {
     }
   }
 
-  /** Counts the rows of the tables that can grow large. */
+  /**
+   * Estimates how large the result of `activity` is, so that the caller can decide in how many pages to read it. The count need not be
+   * exact. The tables that it leaves out have at most 2,000 rows each.
+   */
   countRowsOfLargeTables(): number {
     const largeTrackers = [
       this.clients,
@@ -121,25 +127,47 @@ export class TrafficTrackers {
     return largeTrackers.reduce((sum, { table }) => sum + table.size, 0)
   }
 
+  /** Starts the recording afresh, while clients may still be connected. `topologies` and `pauses` are not reset. */
   reset(): void {
     this.history.clear()
-    // Members and transactional producers send their settings only once. So their tables are not cleared. Only the count of evicted
-    // rows (`forgotten`) is reset here, and `resetCounts` below keeps the rows of the clients that are still active.
-    const retainedTables: readonly object[] = [this.members.table, this.transactionalIds.table]
-    for (const table of this.#listTables())
-      if (retainedTables.includes(table)) table.forgotten = 0
-      else table.clear()
+    for (const { table } of this.#listClearedTrackers()) table.clear()
     this.#produced.grownTopics.clear()
     this.signIns.beginAgain()
     this.wrongPorts.table.clear()
-    this.members.resetCounts()
-    this.transactionalIds.resetCounts()
+    for (const tracker of this.#listRetainingTrackers()) {
+      tracker.table.forgotten = 0
+      // This sets the counters of the active clients to zero, and deletes the rows of all others.
+      tracker.resetCounts()
+    }
   }
 
-  #listTables() {
-    const producerTrackers = [this.#produced, this.#producers, this.transactionalIds]
-    const consumerTrackers = [this.consumed, this.#commits, this.members, this.#offsets, this.#incidents]
-    const trackers = [this.clients, this.errors, this.faultHits, this.#metadata, ...producerTrackers, ...consumerTrackers]
-    return trackers.map(({ table }) => table)
+  /** A result above 0 tells the reader that data is missing. Rows that `wrongPorts` and `signIns` have evicted are not counted. */
+  #countEvictedRows(): number {
+    const trackers = [...this.#listClearedTrackers(), ...this.#listRetainingTrackers()]
+    return trackers.reduce((sum, { table }) => sum + table.forgotten, 0)
+  }
+
+  /** The trackers whose tables a reset empties. */
+  #listClearedTrackers() {
+    return [
+      this.clients,
+      this.errors,
+      this.faultHits,
+      this.#metadata,
+      this.#produced,
+      this.#producers,
+      this.consumed,
+      this.#commits,
+      this.#offsets,
+      this.#incidents,
+    ]
+  }
+
+  /**
+   * The trackers that keep their active clients in a reset. Group members send their settings only when they join, and transactional
+   * producers only in InitProducerId, so these settings could not be observed again.
+   */
+  #listRetainingTrackers() {
+    return [this.members, this.transactionalIds]
   }
 }

@@ -22,35 +22,48 @@ import styles from './app.module.css'
 import { endFaults, isOn, stopScenario, timeLeft, useFaults, useFaultSubscription } from '../common/faults/fault-state.ts'
 import { useLatest } from '../bridge/use-stream.ts'
 
-/** A banner shown while the cluster is unreachable, since the page keeps showing stale data. */
+const staleDataNote = texts.lost.lastAnswer
+
+/**
+ * Warns that the page is showing stale data. There are three possible causes, and the first one that applies is shown:
+ * 1. The address of a remote cluster now leads to a cluster with another id.
+ * 2. The cluster has no controller.
+ * 3. The cluster is unreachable.
+ */
 export function ConnectionLostBanner() {
   const connectionId = useCurrentConnection()
   const connection = useConnection(connectionId ?? '')
+  // The result of the app's background polling of the cluster.
   const { data: status } = useClusterStatus(connectionId)
-  // Undefined unless this is the local cluster.
-  const localState = useLocalState(connectionId)
+  const isLocalCluster = useLocalState(connectionId) !== undefined
   const timeZone = useTimeZone()
   const isOverview = useTabs(tabs => tabs.tabs.find(tab => tab.id === tabs.activeId)?.route.kind === 'overview')
-  const mainFindingId = useDiagnosisSelector(connectionId, it => it?.verdict?.finding?.id)
+  // The diagnosis lists the cluster's problems (findings). Its `verdict` has the worst of them, and a headline for it in `main`.
+  const worstFindingId = useDiagnosisSelector(connectionId, it => it?.verdict?.finding?.id)
   const noControllerHeadline = useDiagnosisSelector(connectionId, it =>
-    mainFindingId === 'no-controller' ? it?.verdict?.main : undefined,
+    worstFindingId === 'no-controller' ? it?.verdict?.main : undefined,
   )
-  // Set if the address now leads to a cluster with a different id.
+
   const clusterChange = status?.failure?.clusterChange
   if (clusterChange !== undefined && connection?.kind === 'foreign')
     return <ClusterReplacedBanner key={connectionId} connection={connection} change={clusterChange} />
-  // The Overview page has the same headline, so it needs no banner.
-  if (connectionId !== null && noControllerHeadline !== undefined)
-    return isOverview ? null : (
+
+  if (connectionId !== null && noControllerHeadline !== undefined) {
+    // The Overview page has the same headline, so it needs no banner.
+    if (isOverview) return null
+    return (
       <Banner tone="bad" actions={<FindingLink connection={connectionId} about={{ kind: 'cluster' }} isButton />}>
-        <strong>{noControllerHeadline}</strong> {texts.lost.lastAnswer}
+        <strong>{noControllerHeadline}</strong> {staleDataNote}
       </Banner>
     )
-  // Sampling also fails when a single broker is unresponsive. For the local cluster, the diagnosis distinguishes that from an outage.
-  if (localState !== undefined && mainFindingId !== 'unreachable') return null
-  if (status === undefined || status.reachable || connection === undefined || connection.kind === 'directory') return null
-  const failureMessage = status.failure?.message
+  }
+
+  const hasPollFailed = status !== undefined && !status.reachable
+  if (!hasPollFailed || connection === undefined || connection.kind === 'directory') return null
+  // A poll also fails if a single broker is unresponsive. For the local cluster, the diagnosis can tell that from an outage.
+  if (isLocalCluster && worstFindingId !== 'unreachable') return null
   const wasEverReached = status.asOfMs > 0
+  const headline = wasEverReached ? texts.lost.since(formatTime(status.asOfMs, timeZone, 'minute')) : texts.lost.never
   return (
     <Banner
       tone="bad"
@@ -58,8 +71,7 @@ export function ConnectionLostBanner() {
         connection.kind === 'foreign' && <Button onClick={() => openPage({ kind: 'connections' })}>{texts.lost.check}</Button>
       }
     >
-      <strong>{wasEverReached ? texts.lost.since(formatTime(status.asOfMs, timeZone, 'minute')) : texts.lost.never}</strong>{' '}
-      {wasEverReached && texts.lost.lastAnswer} {failureMessage}
+      <strong>{headline}</strong> {wasEverReached && staleDataNote} {status.failure?.message}
     </Banner>
   )
 }
@@ -119,19 +131,22 @@ export function ReadOnlyBand() {
 export function FaultBand() {
   const connection = useCurrentConnection()
   useFaultSubscription(connection)
-  const { faults = [], run } = useFaults(connection)
+  const { faults = [], run: latestScenario } = useFaults(connection)
   const activeFaults = faults.filter(isOn)
-  const scenario = run?.phase === 'ended' ? undefined : run
+  // While a scenario is running, the buttons refer to it instead of to its faults.
+  const scenario = latestScenario?.phase === 'ended' ? undefined : latestScenario
   const page = scenario === undefined ? 'faults' : 'scenarios'
   const isPageOpen = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route.kind === page)
   if (connection === null || (activeFaults.length === 0 && scenario === undefined)) return null
   const faultsHeading = activeFaults.length === 1 ? 'Active fault:' : `${activeFaults.length} active faults:`
-  const sentences = activeFaults.map(({ sentence }) => sentence).join(' ') || scenario?.title
+  // While a running scenario has no active fault, the band shows the scenario's title.
+  const heading = activeFaults.length === 0 ? 'Running scenario:' : faultsHeading
+  const description = activeFaults.map(({ sentence }) => sentence).join(' ') || scenario?.title
   return (
     <section className={styles.faultBand} aria-label="Active faults">
       <Zap size={14} className="warn" aria-hidden />
-      <span className="cut" role="status" title={sentences}>
-        <strong>{activeFaults.length === 0 ? 'Running scenario:' : faultsHeading}</strong> {sentences}
+      <span className="cut" role="status" title={description}>
+        <strong>{heading}</strong> {description}
       </span>
       {activeFaults.length > 0 && (
         <span className="muted">{timeLeft(Math.max(...activeFaults.map(({ leftMs }) => leftMs)))}</span>

@@ -10,11 +10,11 @@ import { controllerListenerHandlers } from './listeners/handlers-list.ts'
 import { openControllerListener } from './listeners/listener-pair.ts'
 import { decideSettings } from '../controller/decisions/cluster-settings.ts'
 import { emptyImage } from '../controller/image.ts'
-import { accessChecks, brokerSecurity } from '../security/broker-security.ts'
+import { accessChecks, type BrokerSecurity, brokerSecurity } from '../security/broker-security.ts'
 import { metadataNode, type MetadataNode } from './metadata-node.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
 import { watchKeyStoreConfigs } from './listeners/follow-stores.ts'
-import { openStorage, runWhenFilesUnlocked } from './open-storage.ts'
+import { type OpenStorage, openStorage, runWhenFilesUnlocked } from './open-storage.ts'
 
 const readyPollMs = 10
 /** A controller never registers as a broker, so it has no broker epoch to write into the clean-shutdown marker. */
@@ -28,37 +28,27 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
   // `failure.fail` reports a fatal error, such as a disk failure or a bug, which then kills the node.
   const failure = brokerFailure()
   const storage = runWhenFilesUnlocked(env, () => openStorage(config, env, { configOf: () => ({}), onFailure: failure.fail }))
-  // The listener needs the configs (`layers`), some of which are in the metadata image. It is empty until the node is created below.
+  // The listener must be open before the node is created, but its dynamic configs are in the node's metadata image. So `layers`, the
+  // source of the configs, has an empty image until `nodeRef` is filled.
   const nodeRef: { node?: MetadataNode } = {}
   const initialImage = emptyImage('')
   const layers = { nodeId: config.nodeId, given: config.given, image: () => nodeRef.node?.metadata.image() ?? initialImage }
   const { listener, security } = await openSecuredListener(config, layers, env).catch((error: unknown) => {
-    // `abandon` releases the files and the lock without a clean shutdown.
-    for (const directory of storage.directories.all) directory.abandon()
+    abandonDirectories(storage)
     throw error
   })
+  // `client` is a required field, but this node has only the controller listener, so that one fills both places.
   const listeners = { client: listener, others: [], controller: listener }
   const node = runWhenFilesUnlocked(env, () => metadataNode({ config, security, env, storage, listeners, bug: failure.fail }))
   nodeRef.node = node
-  const dispatch: Dispatch = createDispatch({
-    handlers: controllerListenerHandlers({
-      config,
-      security,
-      env,
-      node,
-      served: () => dispatch.served,
-      dispatch: () => dispatch,
-    }),
-    ...accessChecks(security),
-    listenerKind: 'controller',
-    logger: env.logger,
-    bug: failure.fail,
-  })
+  const dispatch = createControllerDispatch({ config, security, env, node }, failure.fail)
   listener.serve(
     security.dispatch(listener.name, dispatch),
     new ConnectionLimits({ layers, nowMs: () => env.clock.monotonicMs(), listener: listener.name }),
   )
+  // Dynamic configs may name other TLS key stores. Their changes are followed only once the node has the current metadata.
   onCaughtUp(node, () => void watchKeyStoreConfigs(security, node.metadata, config.nodeId))
+  // Joins the quorum, which requires that the listener is already serving requests.
   node.join()
 
   // Set by the first stop or kill, so that the node shuts down only once.
@@ -72,19 +62,21 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
   async function kill(): Promise<void> {
     node.kill()
     await listener.close()
-    for (const directory of storage.directories.all) directory.abandon()
+    abandonDirectories(storage)
   }
   failure.onFail(error => {
     env.logger.write('error', 'controller.failed', { node: config.nodeId, error: failureText(error) })
     shutdown ??= kill()
   })
+  const knowsLeader = () => node.raft.leaderAndEpoch().leaderId !== undefined
   return {
     nodeId: config.nodeId,
     // There is no port for clients.
     port: -1,
     controllerPort: listener.port,
     clusterId: storage.clusterId,
-    ready: pollUntil(() => node.raft.leaderAndEpoch().leaderId !== undefined || shutdown !== undefined, env),
+    // A shutdown ends the wait too.
+    ready: pollUntil(() => knowsLeader() || shutdown !== undefined, env),
     metadataOffset: () => node.metadata.image().offset,
     failed: failure.failed,
     permissions: learning => security.permissions(learning),
@@ -95,7 +87,33 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
   }
 }
 
-/** `Traffic` records the requests of client applications. Here, every peer counts as a node of the cluster instead. */
+/** Releases the files and the locks without a clean shutdown. */
+function abandonDirectories({ directories }: OpenStorage): void {
+  for (const directory of directories.all) directory.abandon()
+}
+
+interface ControllerParts {
+  readonly config: BrokerConfig
+  readonly security: BrokerSecurity
+  readonly env: Env
+  readonly node: MetadataNode
+}
+
+/** Creates the dispatcher, which routes each request on the controller listener to its handler. */
+function createControllerDispatch(parts: ControllerParts, onBug: (error: unknown) => void): Dispatch {
+  // Some handlers need the dispatcher that they are part of: ApiVersions lists the APIs that it serves, and Envelope passes it the requests
+  // that brokers have forwarded. They call these two functions only while they handle a request, so the dispatcher exists by then.
+  const dispatch: Dispatch = createDispatch({
+    handlers: controllerListenerHandlers({ ...parts, served: () => dispatch.served, dispatch: () => dispatch }),
+    ...accessChecks(parts.security),
+    listenerKind: 'controller',
+    logger: parts.env.logger,
+    bug: onBug,
+  })
+  return dispatch
+}
+
+/** `Traffic` records the requests of client applications. A controller has none, so every peer counts as a node of the cluster. */
 const createEmptyTraffic = ({ clock, compression }: Pick<Env, 'clock' | 'compression'>): Traffic =>
   new Traffic({ clock, compression, topicNames: () => undefined, isNode: () => true })
 

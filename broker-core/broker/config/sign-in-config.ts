@@ -65,22 +65,27 @@ export function loginOptions(listener: ListenerSettings, mechanism: string): Rea
 
 /** Throws ConfigError if the settings request a check of tokens that this broker would not perform. */
 export function tokenRulesOf(listener: ListenerSettings): TokenRules {
+  // The property names in this function leave out their common prefix.
   const value = (property: string) => listener.value(`sasl.oauthbearer.${property}`, oauth) ?? ''
   const options = loginOptions(listener, oauth)
   const keysUrl = readKeysUrl(listener)
-  const audiences = listItemsOf(value('expected.audience'))
-  const takesAnyAudience = keysUrl === undefined || value('allow.unverified.audience').toLowerCase() === 'true'
+  const acceptsUnsignedTokens = keysUrl === undefined
+  const expectedAudiences = listItemsOf(value('expected.audience'))
+  // If no audience is expected, a signed token must have none, because it may have been issued for another service. The user can turn
+  // that check off, and it does not apply to unsigned tokens.
+  const maySkipAudienceCheck = acceptsUnsignedTokens || value('allow.unverified.audience').toLowerCase() === 'true'
+  const acceptsAnyAudience = expectedAudiences.length === 0 && maySkipAudienceCheck
   const rules: TokenRules = {
     keysUrl,
     refreshMs: Number(value('jwks.endpoint.refresh.ms')),
     issuer: value('expected.issuer') || undefined,
-    audiences: audiences.length === 0 && takesAnyAudience ? undefined : audiences,
+    audiences: acceptsAnyAudience ? undefined : expectedAudiences,
     userClaim: value('sub.claim.name'),
     clockSkewMs: Number(value('clock.skew.seconds')) * 1000,
     scopeClaim: value('scope.claim.name'),
     scopes: [],
   }
-  return keysUrl === undefined ? withUnsignedOptions(rules, options, listener) : rules
+  return acceptsUnsignedTokens ? withUnsignedOptions(rules, options, listener) : rules
 }
 
 /** Returns the JWKS endpoint, if there is one. Throws ConfigError if it is invalid, or does not fit the configured validator classes. */
@@ -93,24 +98,38 @@ function readKeysUrl(listener: ListenerSettings): string | undefined {
       'must be the address of the keys, beginning with https://, http:// or file:',
       oauth,
     )
-  for (const property of ['sasl.server.callback.handler.class', 'sasl.oauthbearer.jwt.validator.class']) {
-    const name = listener.source(property, oauth)
-    if (name === undefined) continue
-    const value = listener.value(property, oauth) ?? ''
-    // The class is checked here too, because it may come from a dynamic config, which is not validated at startup.
-    const unsupported = unsupportedProblem(name, value)
-    if (unsupported !== undefined) throw wrongValue(name, unsupported)
-    const advice = `set ${prefixed(listener.name, jwksUrlProperty, oauth)}`
-    const requiresSignedTokens = signatureValidators.includes(value)
-    if (url === null && requiresSignedTokens)
-      throw wrongValue(name, `${name} asks for signed tokens, but listener ${listener.name} has no keys for them: ${advice}`)
-  }
+  for (const property of validatorClassProperties) checkValidatorClass(listener, property, { hasKeys: url !== null })
   return url ?? undefined
 }
 
-const validatorOptions = ['PrincipalClaimName', 'ScopeClaimName', 'RequiredScope', 'AllowableClockSkewMs'].map(
-  name => `unsecuredValidator${name}`,
-)
+/** In Kafka, these properties name the Java class that validates tokens. */
+const validatorClassProperties = ['sasl.server.callback.handler.class', 'sasl.oauthbearer.jwt.validator.class']
+
+/**
+ * This broker runs no Java class, but the name of the class shows which validation the user expects. Throws ConfigError if that is
+ * unsupported, or needs signing keys that the listener does not have.
+ */
+function checkValidatorClass(listener: ListenerSettings, property: string, { hasKeys }: { readonly hasKeys: boolean }): void {
+  const name = listener.source(property, oauth)
+  if (name === undefined) return
+  const className = listener.value(property, oauth) ?? ''
+  // The startup makes this check too, but not for a value that comes from a dynamic config.
+  const problem = unsupportedProblem(name, className)
+  if (problem !== undefined) throw wrongValue(name, problem)
+  const requiresSignedTokens = signatureValidators.includes(className)
+  if (hasKeys || !requiresSignedTokens) return
+  const advice = `set ${prefixed(listener.name, jwksUrlProperty, oauth)}`
+  throw wrongValue(name, `${name} asks for signed tokens, but listener ${listener.name} has no keys for them: ${advice}`)
+}
+
+/** The JAAS options for unsigned tokens that this broker supports. */
+const unsignedOptionNames = {
+  userClaim: 'unsecuredValidatorPrincipalClaimName',
+  scopeClaim: 'unsecuredValidatorScopeClaimName',
+  requiredScopes: 'unsecuredValidatorRequiredScope',
+  clockSkewMs: 'unsecuredValidatorAllowableClockSkewMs',
+}
+const validatorOptions = Object.values(unsignedOptionNames)
 
 /**
  * As in Kafka, the rules for unsigned tokens come from the login module's `unsecuredValidator…` options. Any other option that seems to
@@ -124,16 +143,18 @@ function withUnsignedOptions(rules: TokenRules, options: ReadonlyMap<string, str
     throw createJaasError(
       `has the option ${unsupportedOption}, which nothing reads here: set ${prefixed(listener.name, jwksUrlProperty, oauth)} for signed tokens, or use ${validatorOptions.join(', ')} for unsigned ones`,
     )
-  const [userClaim, scopeClaim, scopes, skewMs] = validatorOptions.map(name => options.get(name)?.trim() || undefined)
+  // An empty option counts as not set.
+  const readOption = (name: string) => options.get(name)?.trim() || undefined
+  const skewMs = readOption(unsignedOptionNames.clockSkewMs)
   if (!/^\d+$/.test(skewMs ?? '0'))
     throw createJaasError('needs a number of milliseconds in unsecuredValidatorAllowableClockSkewMs')
   // Unsigned tokens get no clock skew by default, so the broker's property applies only if it was set explicitly.
   const isSkewSet = listener.source('sasl.oauthbearer.clock.skew.seconds', oauth) !== undefined
   return {
     ...rules,
-    userClaim: userClaim ?? rules.userClaim,
-    scopeClaim: scopeClaim ?? rules.scopeClaim,
-    scopes: scopes?.split(/ +/) ?? [],
+    userClaim: readOption(unsignedOptionNames.userClaim) ?? rules.userClaim,
+    scopeClaim: readOption(unsignedOptionNames.scopeClaim) ?? rules.scopeClaim,
+    scopes: readOption(unsignedOptionNames.requiredScopes)?.split(/ +/) ?? [],
     clockSkewMs: Number(skewMs ?? (isSkewSet ? rules.clockSkewMs : 0)),
   }
 }

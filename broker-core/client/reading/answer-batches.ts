@@ -25,6 +25,9 @@ export interface AnswerContent {
   readonly unclear: Uint8Array | undefined
 }
 
+/** What `batchEnd` returns for a batch that is incomplete or has an invalid length, and `nextBatchAt` if no batch follows. */
+const notFound = -1
+
 /**
  * Splits the records of one response into batches and checks each of them once. An incomplete or damaged batch at the end is left
  * out, because the next response starts with it.
@@ -36,44 +39,59 @@ export function batchesInAnswer(
 ): AnswerContent {
   const { crc32c } = codecs
   const batches: (Uint8Array | DamagedBatch)[] = []
-  // The offset after the last batch so far, or -1 before the first one.
+  // The Kafka offset after the last batch so far, or -1 before the first one.
   let nextOffset = -1
+  // `at` and `end` are positions in `bytes`. Each round handles one of three things: old messages, a valid batch, or damage.
   for (let at = 0; at < bytes.length; ) {
     const end = batchEnd(bytes, at)
-    // `end` is -1 if the batch is incomplete or its length is invalid. Most responses end with an incomplete batch. A damaged length
-    // looks the same, but is detected when the next response starts with it.
-    if (end === -1 && batches.length > 0 && isCutOff(bytes, at)) break
+    // Most responses end with an incomplete batch, because of their size limit. A damaged length looks the same. But a broker always sends
+    // the first batch whole, so the damage is detected when the next response starts with it.
+    if (end === notFound && batches.length > 0 && isCutOff(bytes, at)) break
+
     if (isOldMessage(bytes, at, end, crc32c)) {
       const converted = convertOldMessages(bytes, at, codecs)
-      const isUnreadable = converted.end === at
-      if (isUnreadable) return { batches, unclear: batches.length === 0 ? bytes : undefined }
+      const hasConvertedNothing = converted.end === at
+      if (hasConvertedNothing) return stopAtDamage(batches, bytes)
       batches.push(...converted.batches)
+      const lastBatch = converted.batches.at(-1)
+      if (lastBatch !== undefined) nextOffset = readLastOffset(lastBatch) + 1
       at = converted.end
-      const last = converted.batches.at(-1)
-      if (last !== undefined) nextOffset = (last instanceof Uint8Array ? batchLastOffset(last, 0) : last.lastOffset) + 1
       continue
     }
+
     const problem = problemAt(bytes, at, crc32c) ?? findOffsetProblem(bytes, at, end, nextOffset, highWatermark)
     if (problem === undefined) {
       batches.push(bytes.subarray(at, end))
       nextOffset = batchLastOffset(bytes, at) + 1
       at = end
-    } else {
-      const nextBatchStart = nextBatchAt(bytes, at, Math.max(fetchOffset, nextOffset), crc32c)
-      const isEndOfDamageUnknown = nextBatchStart === -1
-      if (isEndOfDamageUnknown) return { batches, unclear: batches.length === 0 ? bytes : undefined }
-      const damaged = damagedBatch(bytes.subarray(at, nextBatchStart), problem, {
-        from: Math.max(nextOffset, 0),
-        to: batchBaseOffset(bytes, nextBatchStart) - 1,
-        requested: fetchOffset,
-      })
-      batches.push(damaged)
-      at = nextBatchStart
-      nextOffset = damaged.lastOffset + 1
+      continue
     }
+
+    // The damage reaches up to the next batch whose base offset is above both the fetch offset and `nextOffset`.
+    const damageEnd = nextBatchAt(bytes, at, Math.max(fetchOffset, nextOffset), crc32c)
+    if (damageEnd === notFound) return stopAtDamage(batches, bytes)
+    const damaged = damagedBatch(bytes.subarray(at, damageEnd), problem, {
+      from: Math.max(nextOffset, 0),
+      to: batchBaseOffset(bytes, damageEnd) - 1,
+      requested: fetchOffset,
+    })
+    batches.push(damaged)
+    nextOffset = damaged.lastOffset + 1
+    at = damageEnd
   }
   return { batches, unclear: undefined }
 }
+
+/**
+ * The result for damage whose end is not in this response. If batches precede the damage, they are returned, and the next response will
+ * start with the damage. Otherwise, the same fetch would make no progress, so the caller gets the bytes as `unclear`.
+ */
+function stopAtDamage(batchesBefore: AnswerContent['batches'], responseBytes: Uint8Array): AnswerContent {
+  return { batches: batchesBefore, unclear: batchesBefore.length === 0 ? responseBytes : undefined }
+}
+
+const readLastOffset = (batch: Uint8Array | DamagedBatch): number =>
+  batch instanceof Uint8Array ? batchLastOffset(batch, 0) : batch.lastOffset
 
 /**
  * Whether the bytes at `at` are a message in an old format. The checksum does not cover the magic byte, so an old magic with a checksum
@@ -82,7 +100,7 @@ export function batchesInAnswer(
 const isOldMessage = (bytes: Uint8Array, at: number, end: number, crc32c: Crc32c): boolean =>
   bytes.length - at >= headerPrefixBytes &&
   batchMagic(bytes, at) < currentMagic &&
-  (end === -1 || !batchCrcIsValid(bytes, at, crc32c))
+  (end === notFound || !batchCrcIsValid(bytes, at, crc32c))
 
 const isCutOff = (bytes: Uint8Array, at: number): boolean =>
   bytes.length - at < batchHeaderBytes || at + batchSizeBytes(bytes, at) > bytes.length
@@ -129,7 +147,7 @@ function readPlausibleFirstOffset(bytes: Uint8Array, { from, requested }: Damage
 /** The high watermark may be older than the records, so an offset counts as damaged only if it is this far past it. */
 const offsetsPastHighWatermarkMax = 1_000_000_000
 
-/** The checksum does not cover the offset of a batch, so it has to fit the neighbouring batches. */
+/** The checksum does not cover a batch's base offset. So that offset is checked against the neighbouring batches and the high watermark. */
 function findOffsetProblem(
   bytes: Uint8Array,
   at: number,

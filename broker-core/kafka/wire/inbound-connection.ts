@@ -1,5 +1,9 @@
 // The server side of one client connection. This file has the connection's identity and its lifetime: who the client is, and when and
 // why the connection ends. inbound-requests.ts reads the requests and sends the responses.
+// The broker closes a connection in one of two ways:
+// - Gracefully, which first sends the responses to earlier requests: after an invalid frame, an error of `dispatch`, or `finish`.
+// - At once, which drops those responses: after the idle timeout, the authentication timeout, or `close`.
+// Whichever side has closed it, `#onSocketClosed` cleans up afterwards.
 import type { Env } from '../env/env.ts'
 import { type Socket, speaksHttp } from '../env/network.ts'
 import { frameBytesMaxDefault, speaksTls } from './frame-splitter.ts'
@@ -50,16 +54,16 @@ export interface InboundConnection {
   readonly principal: string
   /** Whether the client has authenticated with a delegation token. */
   readonly isByToken: boolean
-  /** See `Socket.isInternal`. False before the first request. */
+  /** Whether the client is another part of the same test cluster, such as its schema registry. False until it has sent something. */
   readonly isInternal?: boolean
   /** Call this after authentication. It sets the principal, and cancels the authentication timeout. */
   signedIn(principal: string, isByToken: boolean): void
-  /** Closes the connection after the responses to all requests so far. */
+  /** Closes the connection gracefully: no further request starts, and those in progress still get their responses. */
   finish(reason: string): void
-  /** True after the peer has disconnected, so that waiting requests may stop early. */
+  /** True once the socket has closed, so that waiting requests may stop early. */
   isClosed(): boolean
-  /** Calls the listener when the connection ends, or at once if it has already ended. A listener cannot be removed. */
-  whenClosed(listener: (end: ConnectionEnd) => void): void
+  /** Calls back when the connection ends, or at once if it has already ended. A callback cannot be removed. */
+  whenClosed(callback: (end: ConnectionEnd) => void): void
   counts(): ConnectionCounts
   /** Closes the connection now; responses in progress are dropped. Safe to call again. */
   close(): void
@@ -76,141 +80,131 @@ const inFlightMaxDefault = 64
 
 type InboundEnv = Pick<Env, 'clock' | 'timers' | 'logger'>
 
-/**
- * Serves one client. The connection ends after an invalid frame (WIRE-01), an error of `dispatch`, or `idleMs` without a complete
- * request. Responses to earlier requests are sent first.
- */
+/** Starts reading the socket's requests and responding to them, until the connection ends. */
 export function serveSocket(socket: Socket, options: InboundOptions, env: InboundEnv): InboundConnection {
-  const requests: InboundRequests = new InboundRequests(socket, {
-    frameBytesMax: options.frameBytesMax ?? frameBytesMaxDefault,
-    inFlightMax: options.inFlightMax ?? inFlightMaxDefault,
-    dispatch: frame => options.dispatch(frame, connection),
-    isClosed: () => connection.isClosed(),
-    onActivity: () => idleWatch.noteActivity(),
-    onFailure(error) {
-      const reason = toMessage(error)
-      reportClosing(reason, socket, options, env)
-      connection.closeAfterSending(reason)
-      idleWatch.startLinger()
-    },
-  })
-  const idleWatch: IdleWatch = createIdleWatch(env, {
-    idleMs: options.idleMs ?? idleMsDefault,
-    isBusy: () => requests.hasRequestInProgress(),
-    close: () => connection.closeNow({ by: 'idle' }),
-  })
-  const cancelAuthTimeout = startAuthTimeout(socket, options, requests.counts, env)
-  const connection: ManagedConnection = createConnection(socket, options, requests.counts, {
-    signedIn: cancelAuthTimeout,
-    finish: reason => requests.failAfterResponses(new Error(reason)),
-  })
-
-  socket.setHandlers({
-    // Received bytes are copied into frames at once, so the socket may reuse its read buffer.
-    borrowsBytes: true,
-    data: bytes => requests.receive(bytes),
-    drained: () => requests.onSocketDrained(),
-    closed() {
-      connection.markClosed()
-      idleWatch.stop()
-      cancelAuthTimeout()
-      requests.dropWaiting()
-      options.closed?.(connection)
-    },
-  })
-  return connection
+  return new ServedConnection(socket, options, env)
 }
 
-/** Closes the connection unless its client authenticates in time. The returned function cancels the timeout. */
-function startAuthTimeout(socket: Socket, options: InboundOptions, counts: ConnectionCounts, env: InboundEnv): () => void {
-  const { signInMs } = options
-  if (signInMs === undefined) return () => {}
-  return env.timers.after(signInMs, () => {
-    const reason = `no sign-in within ${signInMs / 1000} s`
-    reportClosing(reason, socket, options, env)
-    const isSilent = counts.bytesIn === 0
-    options.refused?.(reason, isSilent)
-    socket.destroy()
-  })
-}
+/** The public methods are arrow functions, because callers pass them on without the connection. */
+class ServedConnection implements InboundConnection {
+  readonly connectionId: number
+  readonly listener: string
+  readonly hostAlias: string | undefined
+  readonly remoteAddress: string
+  principal: string
+  isByToken = false
+  readonly #socket: Socket
+  readonly #options: InboundOptions
+  readonly #env: InboundEnv
+  readonly #requests: InboundRequests
+  readonly #idleWatch: IdleWatch
+  readonly #cancelAuthTimeout: () => void
+  readonly #closeCallbacks: ((end: ConnectionEnd) => void)[] = []
+  /** The first cause that the broker has recorded for closing the connection. Without one, the end is attributed to the client. */
+  #endCause: ConnectionEnd | undefined
+  #hasSocketClosed = false
 
-/** Logs why the broker is closing a connection. A client that uses the wrong protocol is also reported to `refused`. */
-function reportClosing(reason: string, socket: Socket, { listener, refused }: InboundOptions, env: InboundEnv): void {
-  const usesWrongProtocol = reason === speaksTls || reason === speaksHttp
-  const isSilent = false
-  if (usesWrongProtocol) refused?.(reason, isSilent)
-  env.logger.write('info', 'connection.closing', { peer: socket.remoteAddress, listener, reason })
-}
-
-interface ConnectionCallbacks {
-  signedIn(): void
-  finish(reason: string): void
-}
-
-/** A connection, with the methods that only this file uses. */
-interface ManagedConnection extends InboundConnection {
-  /** Closes the connection after everything written so far has been sent. */
-  closeAfterSending(reason: string): void
-  closeNow(cause: ConnectionEnd): void
-  /** Call this when the socket has closed. It notifies the listeners. */
-  markClosed(): void
-}
-
-function createConnection(
-  socket: Socket,
-  options: InboundOptions,
-  counts: ConnectionCounts,
-  callbacks: ConnectionCallbacks,
-): ManagedConnection {
-  let isClosed = false
-  // The broker's first reason to close the connection. If there is none, the client has closed it.
-  let end: ConnectionEnd | undefined
-  const listeners: ((end: ConnectionEnd) => void)[] = []
-  const notifyListeners = () => {
-    for (const listener of listeners.splice(0)) listener(end ?? { by: 'client' })
+  constructor(socket: Socket, options: InboundOptions, env: InboundEnv) {
+    this.connectionId = options.connectionId
+    this.listener = options.listener
+    this.hostAlias = options.hostAlias
+    this.remoteAddress = socket.remoteAddress
+    this.principal = options.principal ?? 'User:ANONYMOUS'
+    this.#socket = socket
+    this.#options = options
+    this.#env = env
+    this.#requests = new InboundRequests(socket, {
+      frameBytesMax: options.frameBytesMax ?? frameBytesMaxDefault,
+      inFlightMax: options.inFlightMax ?? inFlightMaxDefault,
+      dispatch: frame => options.dispatch(frame, this),
+      isClosed: () => this.#hasSocketClosed,
+      onActivity: () => this.#idleWatch.noteActivity(),
+      onFailure: error => this.#completeGracefulClose(toMessage(error)),
+    })
+    this.#idleWatch = createIdleWatch(env, {
+      idleMs: options.idleMs ?? idleMsDefault,
+      isBusy: () => this.#requests.hasRequestInProgress(),
+      close: () => this.#closeAtOnce({ by: 'idle' }),
+    })
+    const { signInMs } = options
+    this.#cancelAuthTimeout = signInMs === undefined ? () => {} : env.timers.after(signInMs, () => this.#onAuthTimeout(signInMs))
+    socket.setHandlers({
+      // Received bytes are copied into frames at once, so the socket may reuse its read buffer.
+      borrowsBytes: true,
+      data: bytes => this.#requests.receive(bytes),
+      drained: () => this.#requests.onSocketDrained(),
+      closed: () => this.#onSocketClosed(),
+    })
   }
-  const closeNow = (cause: ConnectionEnd) => {
-    end ??= cause
-    socket.destroy()
+
+  get isInternal(): boolean {
+    return this.#requests.counts.bytesIn > 0 && this.#socket.isInternal?.() === true
   }
-  let principal = options.principal ?? 'User:ANONYMOUS'
-  let isByToken = false
-  return {
-    connectionId: options.connectionId,
-    listener: options.listener,
-    hostAlias: options.hostAlias,
-    remoteAddress: socket.remoteAddress,
-    get principal() {
-      return principal
-    },
-    get isByToken() {
-      return isByToken
-    },
-    get isInternal() {
-      return counts.bytesIn > 0 && socket.isInternal?.() === true
-    },
-    signedIn(user, withToken) {
-      principal = user
-      isByToken = withToken
-      callbacks.signedIn()
-    },
-    finish: callbacks.finish,
-    isClosed: () => isClosed,
-    counts: () => counts,
-    close: () => closeNow({ by: 'broker', reason: 'the listener has closed it' }),
-    closeNow,
-    closeAfterSending(reason) {
-      end ??= { by: 'broker', reason }
-      socket.end()
-    },
-    whenClosed(listener) {
-      listeners.push(listener)
-      if (isClosed) notifyListeners()
-    },
-    markClosed() {
-      isClosed = true
-      notifyListeners()
-    },
+
+  readonly counts = (): ConnectionCounts => this.#requests.counts
+
+  readonly isClosed = (): boolean => this.#hasSocketClosed
+
+  readonly signedIn = (principal: string, isByToken: boolean): void => {
+    this.principal = principal
+    this.isByToken = isByToken
+    this.#cancelAuthTimeout()
+  }
+
+  readonly whenClosed = (callback: (end: ConnectionEnd) => void): void => {
+    this.#closeCallbacks.push(callback)
+    if (this.#hasSocketClosed) this.#runCloseCallbacks()
+  }
+
+  /**
+   * The first half of a graceful close. `#requests` treats the reason like the error of a failed request: it writes the remaining
+   * responses, and then calls `onFailure`, which leads to `#completeGracefulClose`.
+   */
+  readonly finish = (reason: string): void => this.#requests.failAfterResponses(new Error(reason))
+
+  readonly close = (): void => this.#closeAtOnce({ by: 'broker', reason: 'the listener has closed it' })
+
+  /** The second half of every graceful close. All responses have been written, but some may still be in the socket's buffer. */
+  #completeGracefulClose(reason: string): void {
+    const usesWrongProtocol = reason === speaksTls || reason === speaksHttp
+    const isSilent = false
+    if (usesWrongProtocol) this.#options.refused?.(reason, isSilent)
+    this.#logClosing(reason)
+    this.#endCause ??= { by: 'broker', reason }
+    this.#socket.end()
+    // `end` waits until the buffer is sent, which never happens if the client has stopped reading. This starts a short deadline, like
+    // TCP's SO_LINGER, after which the idle watch closes the connection at once.
+    this.#idleWatch.startLinger()
+  }
+
+  #closeAtOnce(cause: ConnectionEnd): void {
+    this.#endCause ??= cause
+    this.#socket.destroy()
+  }
+
+  #onAuthTimeout(timeoutMs: number): void {
+    const reason = `no sign-in within ${timeoutMs / 1000} s`
+    this.#logClosing(reason)
+    const isSilent = this.#requests.counts.bytesIn === 0
+    this.#options.refused?.(reason, isSilent)
+    this.#socket.destroy()
+  }
+
+  #onSocketClosed(): void {
+    this.#hasSocketClosed = true
+    this.#runCloseCallbacks()
+    this.#idleWatch.stop()
+    this.#cancelAuthTimeout()
+    this.#requests.dropWaiting()
+    this.#options.closed?.(this)
+  }
+
+  #runCloseCallbacks(): void {
+    for (const callback of this.#closeCallbacks.splice(0)) callback(this.#endCause ?? { by: 'client' })
+  }
+
+  #logClosing(reason: string): void {
+    this.#env.logger.write('info', 'connection.closing', { peer: this.#socket.remoteAddress, listener: this.listener, reason })
   }
 }
 

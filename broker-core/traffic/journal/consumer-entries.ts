@@ -1,7 +1,8 @@
-// Writes the journal entries for what a consumer does during a failure scenario: what it fetches, commits and is assigned.
-// Each `write…` function is called when a request arrives, and its `recordResponse` when the response is ready. Entries have only
-// numbers, so `intern` and `internTopic` turn names into hashes. `internTopic` returns undefined for an unknown or internal topic.
-// `recorder.add` returns the *row* of the new entry, and `journal.answer` stores the response's error code in that row.
+// While a failure scenario is running, the broker keeps a journal of what clients do. This file writes the entries for what a consumer
+// fetches, commits and is assigned. Each `write…` function is called when a request arrives, and the `recordResponse` that it returns is
+// called when the response is ready.
+// A scenario can also wait for a moment such as "after a commit" to inject a fault. For that purpose, `event` names the kind of request,
+// and `tookEffect` says whether at least a part of it has succeeded.
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { consumerProtocolAssignment } from '../../kafka/protocol/embedded/consumer-protocol.ts'
 import type { HeartbeatApi } from '../../kafka/protocol/group-heartbeats.ts'
@@ -34,12 +35,14 @@ export const writeFetchEntries: EntryWriter<typeof fetch> = ({ topics }, recorde
   recordResponse({ responses }) {
     let tookEffect = false
     for (const { topic: name, topicId, partitions } of responses) {
-      const requested = topics.find(it => (name === '' ? it.topicId === topicId : it.topic === name))?.partitions
+      // Newer versions of Fetch identify a topic by its id, and leave the name empty.
+      const requestedPartitions = topics.find(it => (name === '' ? it.topicId === topicId : it.topic === name))?.partitions
       for (const { partitionIndex: partition, records } of partitions) {
         if (records === null) continue
-        const fetchOffset = requested?.find(it => it.partition === partition)?.fetchOffset ?? unknownFetchOffset
+        const fetchOffset = requestedPartitions?.find(it => it.partition === partition)?.fetchOffset ?? unknownFetchOffset
         visitSentRanges(records, fetchOffset, ({ firstOffset: offset, recordsEndOffset }) => {
           const count = recordsEndOffset - offset
+          // Entries hold only numbers, so `internTopic` turns the topic into a hash. It returns undefined for unknown and internal topics.
           const topic = count > 0 ? recorder.internTopic(name, topicId) : undefined
           if (topic === undefined) return
           recorder.add({ kind: entryKinds.fetch, code: noError, topic, partition, offset, count })
@@ -51,11 +54,12 @@ export const writeFetchEntries: EntryWriter<typeof fetch> = ({ topics }, recorde
   },
 })
 
-/** Adds an entry for each partition of an OffsetCommit or a TxnOffsetCommit. */
+/** Adds an entry for each partition of an OffsetCommit or a TxnOffsetCommit at once, and fills in its error code from the response. */
 export function writeCommitEntries(
   request: RequestOf<typeof offsetCommit | typeof txnOffsetCommit>,
   recorder: RequestRecorder,
 ): RequestEntries<ResponseOf<typeof offsetCommit>> {
+  // `committedOffsets` has the offsets of the successful commits so far, by group, topic and partition. `intern` hashes a name.
   const { journal, env, committedOffsets } = recorder
   const common = {
     kind: entryKinds.commit,
@@ -68,19 +72,21 @@ export function writeCommitEntries(
     if (topic === undefined) return []
     return partitions.map(({ partitionIndex: partition, committedOffset: offset }) => {
       const key = `${common.group} ${topic} ${partition}`
-      return { name, topicId, partition, key, offset, row: recorder.add({ ...common, topic, partition, offset }) }
+      const journalRow = recorder.add({ ...common, topic, partition, offset })
+      return { name, topicId, partition, key, offset, journalRow }
     })
   })
   const advancesOffset = commits.some(it => it.offset > (committedOffsets.get(it.key) ?? 0))
   return {
     event: commits.length > 0 ? 'commit' : undefined,
+    // A commit that only repeats earlier offsets is never chosen as the moment for a fault.
     isRepeatedCommit: !advancesOffset,
     recordResponse({ topics }) {
       let tookEffect = false
       for (const commit of commits) {
         const result = findResultOfTopic(topics, commit)?.partitions.find(it => it.partitionIndex === commit.partition)
         if (result === undefined) continue
-        journal.answer(commit.row, result.errorCode, env.clock.nowMs())
+        journal.answer(commit.journalRow, result.errorCode, env.clock.nowMs())
         if (result.errorCode === noError) {
           committedOffsets.set(commit.key, commit.offset)
           tookEffect = true

@@ -1,3 +1,7 @@
+// A proxy between local clients and a remote cluster (the `upstream`). It opens one local port for bootstrapping, and one for each broker.
+// Each client connection is a `Session`, which forwards the requests and records them as `Traffic`.
+// A broker may itself advertise a local address, such as localhost:9093. If the proxy listened on that port, it would connect to itself
+// in an endless loop. So it skips such ports, and `OwnPorts` detects the addresses that still lead back to the proxy.
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import { endpointText } from '../../kafka/env/address-mapping.ts'
 import { type Endpoint, NetworkError, type Socket } from '../../kafka/env/network.ts'
@@ -39,7 +43,7 @@ const noticesMax = 200
 /** Forwards local ports to the brokers of another cluster, and observes the clients that use them. */
 export class KafkaProxy {
   readonly #options: ProxyOptions
-  /** What all sessions share. A session is one client connection, and `upstream` is the cluster that it is forwarded to. */
+  /** What all sessions share. */
   readonly #parts: SessionParts
   readonly #sessions = new Set<Session>()
   /** The recorded client activity, by the node id of the port. */
@@ -50,7 +54,7 @@ export class KafkaProxy {
 
   constructor(options: ProxyOptions, env: ProxyEnv) {
     const { budgetBytes = responseBytesMax, port } = options
-    // Detects addresses that lead back to the proxy itself.
+    // The callbacks in this constructor are only called later, when `#parts` has been set.
     const ownPorts = new OwnPorts({
       ports: () => this.addresses().map(it => it.port),
       dialled: endpoint => (options.dialled === undefined ? endpoint : options.dialled(endpoint)),
@@ -70,6 +74,7 @@ export class KafkaProxy {
       topics: new KnownTopics(upstream, env.clock),
       faults: new RequestFaults(env),
       requestBudget: new FrameBudget(budgetBytes, env.timers),
+      // With its own credentials, the proxy authenticates to the brokers on behalf of its clients.
       signsIn: options.sasl !== undefined,
       isReadOnly: () => options.isReadOnly(),
       notice: sentence => this.#notice(sentence),
@@ -83,17 +88,27 @@ export class KafkaProxy {
    */
   async start(): Promise<void> {
     const { upstream, ports, ownPorts } = this.#parts
-    // The brokers are undefined if the cluster requires credentials that the proxy does not have.
-    const brokers = await upstream.discover().catch((error: unknown) => {
-      const selfAddress = this.#options.bootstrap.find(it => ownPorts.localPortOf(it) === this.#options.port)
-      throw selfAddress !== undefined && error instanceof NetworkError ? new OwnAddress(selfAddress) : error
+    const discoveredBrokers = await upstream.discover().catch((error: unknown) => {
+      throw this.#explainDiscoveryError(error)
     })
-    if (brokers === undefined) this.#notice('the cluster asks for a sign-in, so each client must sign in itself')
-    upstream.learn(brokers ?? [])
-    await ports.open([bootstrapNodeId, ...(brokers ?? []).map(it => it.nodeId)])
-    // Throws if one of the cluster's addresses is now a port of the proxy.
+    // The brokers are unknown if the cluster requires credentials that the proxy does not have. Only the bootstrap port is opened then.
+    if (discoveredBrokers === undefined) this.#notice('the cluster asks for a sign-in, so each client must sign in itself')
+    const brokers = discoveredBrokers ?? []
+    upstream.learn(brokers)
+    await ports.open([bootstrapNodeId, ...brokers.map(it => it.nodeId)])
+    // `refuse` throws only if the cluster's address is now a port of the proxy.
     for (const endpoint of upstream.addresses()) ownPorts.refuse(endpoint)
-    for (const broker of brokers ?? []) void this.#warnIfUnreachable(broker)
+    for (const broker of brokers) void this.#warnIfUnreachable(broker)
+  }
+
+  /**
+   * If a bootstrap address of the cluster is the very port that the proxy is about to open, a network error would hide that mistake.
+   * Returns an error that names it in this case, and otherwise the original error.
+   */
+  #explainDiscoveryError(error: unknown): unknown {
+    const { bootstrap, port: proxyPort } = this.#options
+    const addressOfProxy = bootstrap.find(it => this.#parts.ownPorts.localPortOf(it) === proxyPort)
+    return addressOfProxy !== undefined && error instanceof NetworkError ? new OwnAddress(addressOfProxy) : error
   }
 
   /** The first address leads to any broker. The list grows as brokers are discovered. */
@@ -116,7 +131,10 @@ export class KafkaProxy {
     this.#parts.faults.set(faults)
   }
 
-  /** Call this when the user has accepted another cluster id for the connection. Clients reconnect, so that none stays on the old one. */
+  /**
+   * A connection is *pinned* to the id of its cluster. Call this when the user has accepted another id. All clients are disconnected, so
+   * that none stays on the old cluster.
+   */
   pinMoved(): void {
     this.#parts.upstream.forget()
     this.#lastNoticeMs.clear()
@@ -139,6 +157,7 @@ export class KafkaProxy {
 
   #getOrCreateTraffic(nodeId: number): Traffic {
     const { env, topics } = this.#parts
+    // Every peer of the proxy is a client, and never a node of the cluster.
     // `sinceMs` says from when the recording is complete. That is the proxy's start even for a port that is first used later.
     const traffic =
       this.#traffic.get(nodeId) ??

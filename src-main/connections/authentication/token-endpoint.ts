@@ -1,3 +1,6 @@
+// Requests the token for OAUTHBEARER from an identity provider. A request has two parts: the *grant* says on what grounds a token is
+// wanted, such as a refresh token or a user's password, and the *client credentials* identify the application. `method` chooses the grant.
+// Without a method, the client credentials themselves are the grant.
 import { addressFallbackOptions } from '../../../broker-core/kafka/env/node/network/host-addresses.ts'
 import { secureContextOf } from '../../../broker-core/kafka/env/node/security/tls-connect.ts'
 import { boundedText, describeRequestError } from '../http/http-error.ts'
@@ -26,29 +29,40 @@ interface TokenResponse {
   readonly text: string
 }
 
-/**
- * Requests a token (RFC 6749). Sends a client secret in the header, as Kafka's clients do, and retries with it in the body if the
- * endpoint rejects that.
- */
+/** Requests a token (RFC 6749). */
 export async function tokenFromEndpoint(credentials: OauthCredentials, url: URL): Promise<FreshToken> {
-  const { method, clientId, clientSecret, scope, audience, caPem } = credentials
-  const form = { ...(await buildGrant(credentials)), ...(scope ? { scope } : {}), ...(audience ? { audience } : {}) }
-  const send = (fields: Form, headers: Form = {}) => sendThroughProxy(url, { headers, form: fields, caPem })
-  // With these two methods, a signed assertion replaces the client secret.
+  const { method, clientSecret, scope, audience } = credentials
+  const form: Form = { ...(await buildGrant(credentials)), ...(scope ? { scope } : {}), ...(audience ? { audience } : {}) }
+  // With these two methods, a signed assertion in the form replaces the client secret.
   const secret = method === 'client-assertion' || method === 'jwt-bearer' ? null : clientSecret
-  const clientIdField = clientId === null ? {} : { client_id: clientId }
-  const encode = credentials.urlencodesHeader === true ? urlencode : (text: string) => text
-  const basicCredentials = Buffer.from(`${encode(clientId ?? '')}:${encode(secret ?? '')}`).toString('base64')
-  const firstResponse =
-    secret === null
-      ? await send(method === 'jwt-bearer' ? form : { ...form, ...clientIdField })
-      : await send(form, { Authorization: `Basic ${basicCredentials}` })
-  const shouldRetry = secret !== null && isClientRejected(firstResponse, method)
-  const response = shouldRetry ? await send({ ...form, ...clientIdField, client_secret: secret }) : firstResponse
-  const secretsToHide = [secret, secret && encode(secret), ...secretFields.map(name => (form as Form)[name])]
-  // If the retry has failed too, report the first error.
-  return readTokenOrThrow(response.status === 200 ? response : firstResponse, url, secretsToHide)
+  const response =
+    secret === null ? await sendWithoutSecret(url, form, credentials) : await sendWithSecret(url, form, credentials, secret)
+  const secretsToHide = [secret, secret && encodeForHeader(secret, credentials), ...secretFields.map(name => form[name])]
+  return readTokenOrThrow(response, url, secretsToHide)
 }
+
+/** Names the client in the form. The jwt-bearer grant is sent without a client id, which RFC 7523 makes optional for it. */
+function sendWithoutSecret(url: URL, form: Form, { method, clientId, caPem }: OauthCredentials): Promise<TokenResponse> {
+  return sendThroughProxy(url, { headers: {}, form: method === 'jwt-bearer' ? form : withClientId(form, clientId), caPem })
+}
+
+/**
+ * Sends the client id and secret in the Authorization header, as Kafka's clients do. If the endpoint rejects them, they are sent again in
+ * the form. If that is rejected too, the first response is returned, so that the user sees the original error.
+ */
+async function sendWithSecret(url: URL, form: Form, credentials: OauthCredentials, secret: string): Promise<TokenResponse> {
+  const { method, clientId, caPem } = credentials
+  const idAndSecret = `${encodeForHeader(clientId ?? '', credentials)}:${encodeForHeader(secret, credentials)}`
+  const headers = { Authorization: `Basic ${Buffer.from(idAndSecret).toString('base64')}` }
+  const firstResponse = await sendThroughProxy(url, { headers, form, caPem })
+  if (!isClientRejected(firstResponse, method)) return firstResponse
+
+  const formWithSecret = { ...withClientId(form, clientId), client_secret: secret }
+  const secondResponse = await sendThroughProxy(url, { headers: {}, form: formWithSecret, caPem })
+  return secondResponse.status === 200 ? secondResponse : firstResponse
+}
+
+const withClientId = (form: Form, clientId: string | null): Form => (clientId === null ? form : { ...form, client_id: clientId })
 
 /**
  * Whether the endpoint rejected the client's own credentials. Without a `method`, the request has no others. With one, the response must
@@ -58,12 +72,16 @@ function isClientRejected({ status, text }: TokenResponse, method: OauthCredenti
   return [400, 401].includes(status) && (!method || /(invalid|unauthorized)_client/.test(text))
 }
 
-/** The encoding of forms (RFC 6749, 2.3.1), as in Java's URLEncoder. */
-const urlencode = (text: string): string => new URLSearchParams({ '': text }).toString().slice(1)
+/** If the settings ask for it, encodes the text like a value in a form (RFC 6749, 2.3.1), as Java's URLEncoder does. */
+function encodeForHeader(text: string, { urlencodesHeader }: OauthCredentials): string {
+  if (urlencodesHeader !== true) return text
+  // URLSearchParams encodes only whole fields, so the text gets a field name, which is then cut off again.
+  return new URLSearchParams({ field: text }).toString().slice('field='.length)
+}
 
 /**
- * The URL is that of Azure's instance metadata service. It is only queried if the connection's settings name it, and never through a
- * proxy.
+ * Requests the token of an Azure managed identity. The URL is that of Azure's instance metadata service. It is only queried if the
+ * connection's settings name it, and never through a proxy.
  */
 export async function tokenFromManagedIdentity({ caPem }: OauthCredentials, url: URL): Promise<FreshToken> {
   return readTokenOrThrow(await sendRequest(url, { headers: { Metadata: 'true' }, caPem }), url, [])

@@ -22,9 +22,9 @@ export interface LabRoom {
 }
 
 interface Run {
-  readonly abort: AbortController
+  readonly cancellation: AbortController
   /** Resolves when the run is cleaned up; never rejects. */
-  ended: Promise<void>
+  readonly ended: Promise<void>
 }
 
 /** Long enough to switch to another tab and back. */
@@ -35,37 +35,41 @@ const bufferedItemsMax = 1_000
 export function createLabRoom(cluster: PracticeCluster): LabRoom {
   const usage = createUsageCounter(() => void cluster.close())
   const openEmptyCluster = createEmptyClusterOpener(cluster)
-  let current: Run | undefined
-  const cancelCurrent = async (reason: string) => {
-    current?.abort.abort(new FailureError({ code: 'CANCELLED', message: reason }))
-    await current?.ended
+  let latestRun: Run | undefined
+  /** Resolves when the run has cleaned up, so that the cluster is free again. */
+  const cancelLatestRun = async (reason: string) => {
+    latestRun?.cancellation.abort(new FailureError({ code: 'CANCELLED', message: reason }))
+    await latestRun?.ended
   }
   return {
     async *run<Item>(lab: Lab<Item>, signal: AbortSignal) {
       usage.enter()
-      const run: Run = { abort: new AbortController(), ended: Promise.resolve() }
-      const abortRun = () => run.abort.abort(signal.reason)
-      signal.addEventListener('abort', abortRun, { once: true })
-      const previousRunEnded = cancelCurrent('Another lab was started, and only one runs at a time.')
+      const cancellation = new AbortController()
+      const cancelThisRun = () => cancellation.abort(signal.reason)
+      signal.addEventListener('abort', cancelThisRun, { once: true })
+      const previousRunEnded = cancelLatestRun('Another lab was started, and only one runs at a time.')
+      // The lab runs in the background and pushes its updates into this queue. This generator only passes them on to the caller.
       const items = createBoundedQueue<Item>(bufferedItemsMax)
-      run.ended = previousRunEnded.then(() => runOnce(openEmptyCluster, lab, run.abort.signal, items)).finally(usage.leave)
-      current = run
+      const ended = previousRunEnded.then(() => runOnce(openEmptyCluster, lab, cancellation.signal, items)).finally(usage.leave)
+      latestRun = { cancellation, ended }
       try {
         yield* items.read()
       } finally {
-        signal.removeEventListener('abort', abortRun)
-        abortRun()
+        signal.removeEventListener('abort', cancelThisRun)
+        // If the caller has stopped reading early, the lab is still running.
+        cancelThisRun()
       }
     },
     keepAlive(signal) {
       if (signal.aborted) return
       usage.enter()
       signal.addEventListener('abort', usage.leave, { once: true })
+      // This only starts the cluster in advance. A failure appears in the cluster's view, and the next run tries again.
       cluster.open().catch(() => undefined)
     },
     async close() {
-      usage.forget()
-      await cancelCurrent('Brokerbench is closing.')
+      usage.cancelIdleTimer()
+      await cancelLatestRun('Brokerbench is closing.')
       await cluster.close()
     },
   }
@@ -84,11 +88,11 @@ function createUsageCounter(onIdle: () => void) {
       count -= 1
       if (count === 0) timer = setTimeout(onIdle, idleTimeoutMs).unref()
     },
-    forget: () => clearTimeout(timer),
+    cancelIdleTimer: () => clearTimeout(timer),
   }
 }
 
-/** Never rejects: errors are passed on through `items`. */
+/** Runs the lab, and pushes its updates into `items`. Never rejects: `items.end(error)` makes the reader of the queue throw instead. */
 async function runOnce<Item>(
   openEmptyCluster: () => Promise<ClusterHost>,
   lab: Lab<Item>,
@@ -107,12 +111,14 @@ async function runOnce<Item>(
       signal.throwIfAborted()
       items.end()
     } catch (error) {
+      // After a cancellation, the lab's own error is only a consequence. The cleanup below runs in either case.
       items.end(signal.aborted ? signal.reason : error)
     }
     await tools.close()
     // Clear the lab's injected faults, which would disturb a user who browses its records. If this fails, the next run tries again.
     await brokers.faults.clear().catch(() => undefined)
   } catch (error) {
+    // The lab could not be started, or the cleanup has failed. A queue that has already ended ignores this error.
     items.end(error)
   }
 }
@@ -125,8 +131,10 @@ function createEmptyClusterOpener(cluster: PracticeCluster): () => Promise<Clust
   let lastUsedBrokers: ClusterHost | undefined
   return async () => {
     const brokers = await cluster.open()
-    if (brokers === lastUsedBrokers) {
-      // The app's connection is replaced before and after the cleanup, so that it keeps nothing from the deleted records.
+    // `open` returns the same object as long as the cluster keeps running. Any other object is a new cluster, which is empty.
+    const hasDataOfEarlierRun = brokers === lastUsedBrokers
+    if (hasDataOfEarlierRun) {
+      // The app's connection gets a new id before and after the cleanup, so that a link to an old record never shows one of the next run.
       cluster.renewConnection(brokers)
       // If the cleanup fails, the cluster is closed, and `open` below starts a new one.
       await restoreInitialState(brokers).catch(() => cluster.close())
@@ -142,7 +150,9 @@ async function restoreInitialState(brokers: ClusterHost): Promise<void> {
   const brokerCount = brokers.view.value.brokers.length
   brokers.setProperties({})
   await brokers.faults.clear()
-  if (brokerCount !== practiceBrokers || brokers.brokersToRestart().length > 0) return await recreateBrokers(brokers)
+  // Emptying the brokers is not enough if the last lab has changed their number, or if their properties only change with a restart.
+  const needsNewBrokers = brokerCount !== practiceBrokers || brokers.brokersToRestart().length > 0
+  if (needsNewBrokers) return await recreateBrokers(brokers)
   await brokers.start()
   await emptyBrokers(brokers)
   // Forget the recorded requests. Labs reuse topic and group names, so old requests would show up in the history of new records.

@@ -57,9 +57,10 @@ const anyFreePort = 0
 export async function startTestCluster(options: TestClusterOptions, runtime: TestRuntime): Promise<TestCluster> {
   skipDiskSyncs()
   const bundle = options.from === undefined ? undefined : await loadBundle(options.from)
-  const hasRegistry = options.hasRegistry === true || options.registryPort !== undefined
+  const isRegistryRequested = options.hasRegistry === true || options.registryPort !== undefined
   // Each of these options makes Brokerbench connect to the brokers itself, which it does without credentials.
-  const needsOwnClient = options.topics.length > 0 || hasRegistry || bundle !== undefined || options.security !== undefined
+  const needsOwnClient =
+    options.topics.length > 0 || isRegistryRequested || bundle !== undefined || options.security !== undefined
   if (needsOwnClient) requirePlaintextListener(options.overrides)
   return await startInTemporaryData(data => startOnce(options, runtime, data, bundle))
 }
@@ -68,18 +69,16 @@ export async function startTestCluster(options: TestClusterOptions, runtime: Tes
 async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data: TemporaryData, bundle: TestBundle | undefined) {
   const { mainFolder, signal, exit } = runtime
   // The brokers recognize the cluster's own connections, so that a test's ACLs and quotas do not apply to them.
-  const internal = new InternalConnections()
+  const internalConnections = new InternalConnections()
   const threads = withExtraListeners(
-    brokersInThreads(join(mainFolder, brokerThreadEntry), internal),
+    brokersInThreads(join(mainFolder, brokerThreadEntry), internalConnections),
     options.extraListeners ?? [],
   )
-  const baseEnv = nodeEnv()
-  const env = { ...baseEnv, network: internal.wrap(baseEnv.network) }
-  const startsRegistry = options.hasRegistry ?? bundle?.hasSchemas
+  const env = createInternalEnv(internalConnections)
   const app = await openApp({
     brokers: options.brokers,
     port: options.port ?? anyFreePort,
-    registryPort: options.registryPort ?? (startsRegistry ? anyFreePort : undefined),
+    registryPort: chooseRegistryPort(options, bundle),
     registryNetwork: env.network,
     dataDirectory: data.folder,
     overrides: { ...propertiesForTests, ...options.overrides },
@@ -131,8 +130,21 @@ async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data
     await stop()
     throw error
   }
+  // Cleans up the temporary directories that earlier processes have left behind.
   void removeOrphanedData()
   return { app, host, server, stop }
+}
+
+/** Returns an environment whose connections count as the cluster's own. */
+function createInternalEnv(internalConnections: InternalConnections) {
+  const env = nodeEnv()
+  return { ...env, network: internalConnections.wrap(env.network) }
+}
+
+/** Returns undefined if no schema registry is to run. A port that the user has given always starts one. */
+function chooseRegistryPort({ registryPort, hasRegistry }: TestClusterOptions, bundle: TestBundle | undefined) {
+  const needsRegistry = hasRegistry ?? bundle?.hasSchemas
+  return registryPort ?? (needsRegistry ? anyFreePort : undefined)
 }
 
 /** Loads the code for bundles lazily, so that other clusters start without it. Rejects with a one-line message for the user. */

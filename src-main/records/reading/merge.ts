@@ -1,6 +1,8 @@
-// Merges the records of several partitions into the rows of a page, in the order of their sort keys, which are normally their timestamps.
-// By time alone, a long-idle partition would never appear among the newest records. So after the first `rowsByTime` rows of a browsing
-// session, some rows are reserved for the partitions that have not had one yet.
+// Merges the records of several partitions into the rows of one page of the message list. Each partition is read through a cursor.
+// Records are merged by their sort keys. A sort key is the record's timestamp, corrected if it is an outlier, and negated when reading
+// backward. The lowest key therefore always comes first.
+// By time alone, a long-idle partition would never appear among the newest records. So once the user has seen `rowsByTime` rows, counted
+// across pages, some rows are *reserved* for each partition that has not had one yet. These rows come next, whatever their timestamps.
 import { groupValues } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { PartitionCursor } from './partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -18,19 +20,19 @@ export interface MergeLimits {
   readonly read: ReadLimits
   /** The partitions that haven't contributed a row yet. */
   readonly unseen: ReadonlySet<PartitionCursor>
-  /** The number of rows between the start of the session and this page. */
+  /** The number of rows on the pages before this one. */
   readonly rowsBefore: number
 }
 
-/** A cursor with the values that determine its priority. */
-interface Head {
+/** A partition that competes for the next row. */
+interface Candidate {
   readonly cursor: PartitionCursor
-  /** Negated when reading backward, so that it ascends in the read direction. */
-  readonly partition: number
-  /** The sort key of the cursor's next record, or undefined if it has none. The lowest one is due first. */
-  due: number | undefined
-  /** The number of reserved rows that are still owed to this partition. */
-  owed: number
+  /** The number of reserved rows that the partition has not used yet. */
+  reservedRows: number
+  /** The sort key of the cursor's next record, or undefined if it has no more records. */
+  sortKey: number | undefined
+  /** Decides between equal sort keys. It is the partition number, negated when reading backward. */
+  readonly tieBreaker: number
 }
 
 /** Called for each merged record. Returning false ends the page. */
@@ -48,36 +50,48 @@ export async function mergeCursors(
 ): Promise<boolean> {
   const sign = direction === 'forward' ? 1 : -1
   const unseen = new Set(limits.unseen)
-  const heads = cursors.map((cursor): Head => ({ cursor, partition: cursor.partition * sign, due: undefined, owed: 0 }))
-  // After the first round, only the cursor that supplied the last record has to be updated.
-  let changedHeads: readonly Head[] = heads
+  const candidates = cursors.map(
+    (cursor): Candidate => ({ cursor, reservedRows: 0, sortKey: undefined, tieBreaker: cursor.partition * sign }),
+  )
+  // The candidates whose sort key has to be determined: at first all, and then only the one that supplied the previous row.
+  let outdated: readonly Candidate[] = candidates
   let areRowsReserved = false
   let hasUsedReservedRows = false
-  for (let count = 0; count < limits.count; count += 1) {
+  for (let rowsOnPage = 0; rowsOnPage < limits.count; rowsOnPage += 1) {
     await fillCursors(
-      changedHeads.map(({ cursor }) => cursor),
+      outdated.map(({ cursor }) => cursor),
       limits,
     )
-    for (const head of changedHeads) head.due = head.cursor.head() === undefined ? undefined : head.cursor.due()
-    if (!areRowsReserved && limits.rowsBefore + count >= rowsByTime) {
-      reserveRows(heads.filter(({ cursor, due }) => due !== undefined && unseen.has(cursor)))
+    for (const candidate of outdated) candidate.sortKey = readNextSortKey(candidate.cursor)
+
+    if (!areRowsReserved && limits.rowsBefore + rowsOnPage >= rowsByTime) {
+      reserveRows(candidates, unseen)
       areRowsReserved = true
     }
-    const first = findNextHead(heads)
-    if (first === undefined) break
-    unseen.delete(first.cursor)
-    hasUsedReservedRows ||= first.owed > 0
-    first.owed = Math.max(0, first.owed - 1)
-    changedHeads = [first]
-    if (!onTaken({ partition: first.cursor.partition, record: first.cursor.take() })) break
+
+    const winner = chooseNextCandidate(candidates)
+    if (winner === undefined) break
+    unseen.delete(winner.cursor)
+    if (winner.reservedRows > 0) {
+      winner.reservedRows -= 1
+      hasUsedReservedRows = true
+    }
+    outdated = [winner]
+    const hasRoomForMore = onTaken({ partition: winner.cursor.partition, record: winner.cursor.take() })
+    if (!hasRoomForMore) break
   }
   return !hasUsedReservedRows
 }
 
-function reserveRows(unseen: readonly Head[]): void {
-  for (const head of unseen) head.owed = countReservedRows(unseen.length)
+const readNextSortKey = (cursor: PartitionCursor): number | undefined => (cursor.head() === undefined ? undefined : cursor.due())
+
+/** Shares the reserved rows among the partitions that have records, but have had no row yet. */
+function reserveRows(candidates: readonly Candidate[], unseen: ReadonlySet<PartitionCursor>): void {
+  const entitled = candidates.filter(({ cursor, sortKey }) => sortKey !== undefined && unseen.has(cursor))
+  for (const candidate of entitled) candidate.reservedRows = countReservedRows(entitled.length)
 }
 
+/** Fetches until each cursor has enough records to determine its next sort key, or has reached its end. */
 async function fillCursors(cursors: readonly PartitionCursor[], limits: MergeLimits): Promise<void> {
   for (;;) {
     const waiting = cursors.filter(cursor => !cursor.isReady())
@@ -87,18 +101,21 @@ async function fillCursors(cursors: readonly PartitionCursor[], limits: MergeLim
   }
 }
 
-/** Chooses the cursor with the most reserved rows left, then the one with the lowest sort key, and then by partition. */
-function findNextHead(heads: readonly Head[]): Head | undefined {
-  let first: Head | undefined
-  for (const head of heads) {
-    if (head.due === undefined) continue
-    if (first?.due === undefined) first = head
+/** Prefers the most reserved rows left, then the lowest sort key, and then the lowest tie-breaker. Undefined if no records are left. */
+function chooseNextCandidate(candidates: readonly Candidate[]): Candidate | undefined {
+  let best: Candidate | undefined
+  for (const candidate of candidates) {
+    if (candidate.sortKey === undefined) continue
+    if (best?.sortKey === undefined) best = candidate
     else {
-      const order = first.owed - head.owed || head.due - first.due || head.partition - first.partition
-      if (order < 0) first = head
+      // Each difference is negative if the candidate is better. The first one that is not 0 decides.
+      const byReservedRows: number = best.reservedRows - candidate.reservedRows
+      const bySortKey: number = candidate.sortKey - best.sortKey
+      const byPartition: number = candidate.tieBreaker - best.tieBreaker
+      if ((byReservedRows || bySortKey || byPartition) < 0) best = candidate
     }
   }
-  return first
+  return best
 }
 
 /** Merges records by timestamp, oldest first, regardless of the order in which they were read. */
@@ -109,18 +126,22 @@ export function mergeByTime(taken: readonly MergedRecord[]): MergedRecord[] {
     it => it.partition,
     it => it.record,
   )
-  // In each queue, `at` is the index of the next record, and `due` is that record's sort key.
+  // Each partition becomes a queue in offset order. `sortKey` is that of the record at `nextIndex`.
   const queues = [...partitions].map(([partition, records]) => {
     records.sort((a, b) => a.offset - b.offset)
-    return { partition, records, at: 0, due: sortKeyAt(records, 0, forwardSign) }
+    return { partition, records, nextIndex: 0, sortKey: sortKeyAt(records, 0, forwardSign) }
   })
-  // Each call takes the oldest record from the front of the queues, so every partition stays in offset order.
-  return taken.map(() => {
-    const nonEmptyQueues = queues.filter(queue => queue.at < queue.records.length)
-    const first = nonEmptyQueues.reduce((a, b) => (b.due < a.due || (b.due === a.due && b.partition < a.partition) ? b : a))
-    const record = first.records[first.at] as LogRecord
-    first.at += 1
-    if (first.at < first.records.length) first.due = sortKeyAt(first.records, first.at, forwardSign)
-    return { partition: first.partition, record }
-  })
+  /** Takes only from the front of a queue, so every partition stays in offset order. */
+  const takeOldest = (): MergedRecord => {
+    const nonEmptyQueues = queues.filter(queue => queue.nextIndex < queue.records.length)
+    const oldest = nonEmptyQueues.reduce((best, queue) => {
+      const isBetter = queue.sortKey === best.sortKey ? queue.partition < best.partition : queue.sortKey < best.sortKey
+      return isBetter ? queue : best
+    })
+    const record = oldest.records[oldest.nextIndex] as LogRecord
+    oldest.nextIndex += 1
+    if (oldest.nextIndex < oldest.records.length) oldest.sortKey = sortKeyAt(oldest.records, oldest.nextIndex, forwardSign)
+    return { partition: oldest.partition, record }
+  }
+  return Array.from({ length: taken.length }, takeOldest)
 }

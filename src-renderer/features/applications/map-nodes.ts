@@ -1,7 +1,7 @@
 // Builds the application map, which has three columns: producers (`writers`), topics and consumers (`readers`). Its input is the "uses":
 // each says that one application produces to, or consumes, one topic. In a crowded column, similar names are collapsed into one node.
 import type { ApplicationMap, TopicUse } from '../../../src-main/contract/views/applications.ts'
-import { sumLags, unknownLag } from '../../../src-main/contract/lag.ts'
+import { type Lag, sumLags, unknownLag } from '../../../src-main/contract/lag.ts'
 
 export type MapSide = 'writers' | 'topics' | 'readers'
 
@@ -59,11 +59,17 @@ export function buildCollapsedMap({ applications, uses }: Pick<ApplicationMap, '
 /** Null stands for an unknown number, which is skipped. */
 const sumKnown = (one: number | null, other: number | null) => (one === null || other === null ? (one ?? other) : one + other)
 
-/** Merges another use into an arrow. `total` is the lag, which is null for producers. An arrow is idle only if all of its uses are. */
+/** Null means that a use has no lag at all, as with a producer. If only one of the two has a lag, the other counts as unknown. */
+function addLags(one: Lag | null, other: Lag | null): Lag | null {
+  if (one === null && other === null) return null
+  return sumLags([one ?? unknownLag, other ?? unknownLag])
+}
+
+/** Merges another use into an arrow. An arrow is idle only if all of its uses are. */
 const addUse = (arrow: MapArrow, use: TopicUse): MapArrow => ({
   ...arrow,
   perSecond: sumKnown(arrow.perSecond, use.perSecond),
-  total: (arrow.total ?? use.total) && sumLags([arrow.total ?? unknownLag, use.total ?? unknownLag]),
+  total: addLags(arrow.total, use.total),
   idleSinceMs: arrow.idleSinceMs === null || use.idleSinceMs === null ? null : Math.max(arrow.idleSinceMs, use.idleSinceMs),
 })
 
@@ -84,11 +90,14 @@ function collapseColumn(side: MapSide, unsorted: readonly Named[]): Map<string, 
     name,
     members,
   })
+  // The words `one`, `like` and `rest` keep the ids of the three kinds of nodes apart.
   let nodes: MapNode[] = all.map(({ id, name }) => createNode(`one ${id}`, name, [id]))
   for (const [prefix, members] of groupByPrefix(all)) {
     if (nodes.length <= nodesMax) break
     const collapsedIds = new Set(members)
-    nodes = [createNode(`like ${prefix}`, prefix, members), ...nodes.filter(node => !collapsedIds.has(node.members[0] ?? ''))]
+    // The groups don't overlap, so each of these ids is still the only member of its node.
+    const otherNodes = nodes.filter(node => !collapsedIds.has(node.members[0] ?? ''))
+    nodes = [createNode(`like ${prefix}`, prefix, members), ...otherNodes]
   }
   if (nodes.length > nodesMax) {
     const rest = nodes.splice(nodesMax - 1).flatMap(node => node.members)
@@ -103,13 +112,24 @@ const dropLastWord = (name: string): string => name.replace(/[^-_.:]*$/, '')
 /** Returns the text up to the first digit, or up to and including the first separator: `orders-eu` → `orders-`, `node12` → `node`. */
 const takeFirstWord = (name: string): string => /^[^-_.:\d]*[-_.:]?/.exec(name)?.[0] ?? ''
 
+/** Returns the whole words with which all names begin, including the last separator: `shop.` for `shop.orders-eu` and `shop.payments`. */
+function findSharedPrefix(items: readonly Named[]): string {
+  let prefix = dropLastWord(items[0]?.name ?? '')
+  for (const { name } of items) {
+    while (!name.startsWith(prefix)) {
+      const withoutSeparator = prefix.slice(0, -1)
+      prefix = dropLastWord(withoutSeparator)
+    }
+  }
+  return prefix
+}
+
 /**
  * Groups names by the first word after the prefix that all of them share. Returns each group's prefix and ids, largest group first.
  * For example, `shop.orders-eu`, `shop.orders-us` and `shop.payments` have one group, `shop.orders-`.
  */
 function groupByPrefix(sorted: readonly Named[]): [string, string[]][] {
-  let sharedPrefix = dropLastWord(sorted[0]?.name ?? '')
-  for (const { name } of sorted) while (!name.startsWith(sharedPrefix)) sharedPrefix = dropLastWord(sharedPrefix.slice(0, -1))
+  const sharedPrefix = findSharedPrefix(sorted)
   const byPrefix = new Map<string, string[]>()
   for (const { id, name } of sorted) {
     const prefix = sharedPrefix + takeFirstWord(name.slice(sharedPrefix.length))

@@ -1,12 +1,9 @@
-// Masks keys, values and headers that have no schema, which means replacing private values with pseudonyms.
-// Their format is recognized from their bytes: JSON, other text (XML, HL7, CSV or plain), text in another encoding, or a binary
-// integer or UUID. Anything else throws Unmaskable.
-// `node` is the position in the topic's tree of fields, such as `key` or `value`. `node.visitValue` returns the pseudonym for a value
-// there, or undefined to keep it. The node also says what the user's rules demand. For the node `value`:
-// - `isMasked`: the value is masked as a whole, for example by the rule `value`.
-// - `hasMaskRuleInside`: a rule such as `value.email` masks one of its fields.
-// - `masksOnlyInnerFields`: a rule masks one of its fields, but not the whole value. Masking then fails if the fields cannot be read.
-// - `mayNeedMasking`: any of the above applies, or private fields are to be recognized by their names.
+// Masks keys, values and headers that have no schema, which means replacing private values with pseudonyms. The format is recognized from
+// the bytes, in this order: JSON, other UTF-8 text (XML, HL7, CSV or plain), a binary integer or UUID, and text in another encoding.
+// Anything else throws Unmaskable.
+// Only a record's value is split into the fields of XML, HL7 or CSV. In a key or a header, such text counts as one value.
+// `node` stands for the key, value or header in the topic's tree of fields, and knows the user's rules for it. `node.visitValue` returns
+// the pseudonym for a value, or undefined to keep it.
 import { dashedUuid } from '../../../base/hex.ts'
 import { hasGlueHeader } from '../../../contract/decoders.ts'
 import { uuidDecoder } from '../../../formats/decoders/binary.ts'
@@ -41,14 +38,18 @@ const isRecordValue = (node: FieldNode): boolean => node.path === 'value'
 /** Kafka's serializers write integers in four or eight bytes, and others write UUIDs in sixteen. */
 const hasScalarSize = ({ length }: Buffer): boolean => length === int32Bytes || length === int64Bytes || length === uuidBytes
 
-/** Returns the same bytes if nothing was replaced. Throws Unmaskable. */
+/**
+ * Returns the same bytes if nothing was replaced. Throws Unmaskable.
+ * `node.masksOnlyInnerFields` is true if a rule such as `value.email` masks a field, but none masks the whole value. Bytes whose fields
+ * cannot be read are then unmaskable, because passing them through could reveal that field.
+ */
 export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   if (beginsLikeJson(bytes)) {
-    // For invalid JSON, `maskJson` throws, while `tryMaskJson` returns undefined, so that the other formats are tried.
+    // Other formats can begin like JSON. For invalid JSON, `maskJson` throws. `tryMaskJson` returns undefined, so that they are tried.
     const json = node.masksOnlyInnerFields ? maskJson(bytes, jsonStart, node) : tryMaskJson(bytes, jsonStart, node)
     if (json !== undefined) return json
   }
-  // A short cut for keys and headers. A record's value may be CSV or HL7, which has to be masked field by field.
+  // A fast path for keys and headers, which avoids decoding them.
   if (!isRecordValue(node) && isPlainAsciiText(bytes)) {
     // `maskAscii` adds its replacements to this list of edits.
     const splices = new Splices(bytes)
@@ -65,7 +66,10 @@ const isPlainAsciiText = (bytes: Buffer): boolean => bytes[0] !== lessThan && af
 /** Masks bytes that are not UTF-8 text: a scalar, text in another encoding, or text with control characters as separators. */
 function maskNonText(bytes: Buffer, node: FieldNode): Uint8Array {
   if (isScalar(bytes, node)) return maskBinary(bytes, node)
-  return maskEncoded(bytes, decoded => maskWithoutSchema(decoded, node)) ?? maskSeparated(bytes, node) ?? maskBinary(bytes, node)
+  // Data such as gzip, UTF-16 or MessagePack is decoded, masked from the start like any other bytes, and encoded again.
+  const masked = maskEncoded(bytes, decoded => maskWithoutSchema(decoded, node)) ?? maskSeparated(bytes, node)
+  // As a last resort, `maskBinary` may still treat a value of 16 bytes as a UUID. It throws for any other size.
+  return masked ?? maskBinary(bytes, node)
 }
 
 /** Whether the bytes are an integer or a UUID. A record's value of 16 bytes may also be a short document, so it must look like a UUID. */
@@ -85,17 +89,21 @@ const singleTermPattern = /^[\p{L}\p{M}\d_.@:+-]*$/u
 function maskUtf8Text(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
   // A rule that gives the value a kind of pseudonym, such as 'email', declares it to be a single value without fields.
   const isDeclaredSingleValue = Boolean(node.rule?.kind)
+  // `mayNeedMasking` is true if the value or one of its fields is masked, or if private fields are to be recognized by their names.
   const mayHaveFieldsToMask = isRecordValue(node) && node.mayNeedMasking && !isDeclaredSingleValue
   const maskedByField = mayHaveFieldsToMask ? maskTextByField(text, node) : undefined
   if (maskedByField === undefined) return maskTextAsWhole(bytes, text, node)
   return maskedByField === text ? bytes : Buffer.from(maskedByField)
 }
 
+const jsonOrXmlStart = /^\s*[{<]/
+
+/** Handles text that was not split into fields. `node.isMasked` says whether it is to be masked as a whole, as by the rule `value`. */
 function maskTextAsWhole(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
   if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
-  // If private fields are recognized by their names, broken JSON or XML cannot be masked, because its names cannot be read.
-  const dependsOnNames = node.mayNeedMasking && !node.isMasked
-  if (dependsOnNames && /^\s*[{<]/.test(text)) throw new Unmaskable('is not valid JSON')
+  // No rule applies to this value, but its private fields are to be recognized by their names. In broken JSON or XML, those are unreadable.
+  const dependsOnFieldNames = node.mayNeedMasking && !node.isMasked
+  if (dependsOnFieldNames && jsonOrXmlStart.test(text)) throw new Unmaskable('is not valid JSON')
   const masked = maskText(text, node, rootDepth)
   if (masked === undefined) return bytes
   // The report warns that the value was masked as one text, although it may have a structure.
@@ -109,6 +117,7 @@ const xmlStart = /^\s*<[?!\p{L}_]/u
 
 /** Masks XML, HL7 and delimited text. Returns undefined for text that has no fields. */
 function maskTextByField(text: string, node: FieldNode): string | undefined {
+  // Valid JSON has been masked earlier, so text that starts like a JSON object must be broken.
   if (jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
   if (xmlStart.test(text)) {
     const xml = maskXml(text, node)
@@ -140,6 +149,7 @@ export function maskShortOrFloat(bytes: Buffer, node: FieldNode): Uint8Array {
 /** Headers have no schema, so binary data in them that is no integer or UUID is replaced byte for byte. */
 export function maskHeader(bytes: Buffer, node: FieldNode): Uint8Array {
   if (hasScalarSize(bytes) || decodeReadableText(bytes) !== undefined) return maskWithoutSchema(bytes, node)
+  // A binary header has no fields, so a rule for a field inside it masks the whole header.
   if (node.isMasked || node.hasMaskRuleInside) return maskBytes(bytes, node, rootDepth) ?? bytes
   // The header is kept, and only reported.
   node.tree.visitor.visitOpaque(node, bytes)
