@@ -1,5 +1,5 @@
-// The host runs the brokers of the local cluster, which are its *members*. The *shape* is the cluster's configuration: its brokers, ports
-// and properties. The *view* is the state that the UI shows. A reset, or a restore from a snapshot, *replaces* all members and their files.
+// The host runs the brokers of the local cluster, which are called its `members`. It is configured by a `shape`: the brokers, their ports
+// and their properties. A reset, or a restore from a snapshot, replaces all members and their files, while the host stays the same.
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
 import { clusterMembers, type ClusterMembers, type MembersOptions } from './cluster-members.ts'
@@ -69,29 +69,25 @@ export interface HostOptions extends MembersOptions, ResetAndRestoreOptions, Pic
 /** The local cluster: one broker per member, started, stopped and killed one by one or together. */
 export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const log = hostEvents(hostOptions.nowMs)
-  // `run` is the function that starts a broker. Three layers wrap it: the barrier delays client requests until all starting brokers are
-  // ready, the traffic observer collects each broker's client activity, and the injector applies faults.
-  const barrier = startBarrier(hostOptions.run)
-  const { run: observedRun, traffic } = hostTraffic(barrier.run, hostOptions.nowMs)
-  const security = hostSecurity({ ...hostOptions, members: requireMembers, onChange: publish })
-  const injector = hostOptions.createFaultInjector({ members: () => members, security, log, traffic })
-  const options = withEventLog({ ...hostOptions, run: injector.wrapRun(observedRun) }, log, publish)
-  let members: ClusterMembers = clusterMembers(options, publish)
   // `gate.pass()` throws while the members are being replaced, and after a replacement has failed halfway.
   const gate = replacementGate()
-  // How long the last start of the cluster took.
-  let readyAfterMs: number | null = null
+  // The members are created with the services' `options`, so they don't exist yet. The services only call these functions later.
+  const getMembers = (): ClusterMembers => members
+  const callbacks = { getMembers, requireMembers, publish }
+  const { barrier, traffic, security, injector, options } = createBrokerServices(hostOptions, log, callbacks)
+  let members: ClusterMembers = clusterMembers(options, publish)
+  let readyAfterMs: number | null = null // How long the last start of the cluster took.
   const view = watched(buildView(members, log, readyAfterMs))
 
-  function publish(): void {
-    view.set(buildView(members, log, readyAfterMs))
-    log.compare(view.value) // Logs each broker whose state has changed.
-  }
   function requireMembers(): ClusterMembers {
     gate.pass()
     return members
   }
-  async function start(): Promise<void> {
+  function publish(): void {
+    view.set(buildView(members, log, readyAfterMs))
+    log.compare(view.value) // Logs each broker whose state has changed.
+  }
+  async function startMembers(): Promise<void> {
     const startMs = options.nowMs()
     await barrier.during(() => startTogether(members.all()).then(security.createMissingUsers))
     readyAfterMs = options.nowMs() - startMs
@@ -106,6 +102,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     publish()
   }
 
+  const partsForReplacement = { gate, members: getMembers, stop, start: startMembers, adopt: replaceMembers, log, traffic }
   return {
     get shape() {
       return members.shape
@@ -123,10 +120,10 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     broker: brokerId => requireMembers().broker(brokerId),
     async start() {
       gate.pass()
-      await start()
+      await startMembers()
     },
     stop,
-    ...createResetAndSnapshots(options, { gate, members: () => members, stop, start, adopt: replaceMembers, log, traffic }),
+    ...createResetAndSnapshots(options, partsForReplacement),
     restartBroker: brokerId => restart(requireMembers().broker(brokerId)),
     ...security,
     setProperties: properties => setChosenProperties(requireMembers(), properties, options),
@@ -138,6 +135,32 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     releaseLostClients: async () => (await Promise.all(members.all().map(broker => broker.releaseLostClients()))).flat(),
     measureDelays: () => measureTogether(members.all()).then(publish),
   }
+}
+
+/** How the services reach their host. The members can be replaced, so the services look them up each time. */
+interface HostCallbacks {
+  /** Returns the current members, even during a reset or a restore. */
+  readonly getMembers: () => ClusterMembers
+  /** Returns the current members, but throws during a reset or a restore, when they must not be changed. */
+  readonly requireMembers: () => ClusterMembers
+  /** Updates the host's `view`, which is the state that the UI shows. */
+  readonly publish: () => void
+}
+
+/**
+ * Creates the services that all brokers share, and the `options` with which the brokers must be created. The option `run` is the function
+ * that starts a broker, and three of the services wrap it:
+ * - The `barrier` delays client requests until all starting brokers are ready.
+ * - The `traffic` observer collects each broker's client activity.
+ * - The `injector` applies faults.
+ */
+function createBrokerServices(hostOptions: HostOptions, log: HostEvents, { getMembers, requireMembers, publish }: HostCallbacks) {
+  const barrier = startBarrier(hostOptions.run)
+  const { run: observedRun, traffic } = hostTraffic(barrier.run, hostOptions.nowMs)
+  const security = hostSecurity({ ...hostOptions, members: requireMembers, onChange: publish })
+  const injector = hostOptions.createFaultInjector({ members: getMembers, security, log, traffic })
+  const options = withEventLog({ ...hostOptions, run: injector.wrapRun(observedRun) }, log, publish)
+  return { barrier, traffic, security, injector, options }
 }
 
 /** In a shape, `chosen` has the server properties that the user has set. They are applied only if they could be saved. */

@@ -1,5 +1,7 @@
-// Tracks the progress of an import or a copy. The progress is saved as a position: the first input line that may not have been written,
-// and a count and a checksum of the records in each target partition. For a copy, a "line" is the record's offset in the source.
+// Tracks the progress of an import or a copy, so that a later run can resume it. It provides two things:
+// - For each target partition, the number of acknowledged records and their checksum. A resumed import skips the records that were written,
+//   and uses the checksum to verify that the file still begins with them.
+// - The first input line that may not have been written. For a copy, a "line" is the record's offset in the source.
 import type { Crc32c } from '../../broker-core/kafka/env/codec.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
 import type { ImportedRecord } from './imported-record.ts'
@@ -8,14 +10,13 @@ type LastRecord = NonNullable<ImportPosition['partitions'][number]['last']>
 
 interface PartitionState {
   /** The number of acknowledged records, including those of earlier runs. */
-  records: number
+  acknowledgedTotal: number
   /** The checksum of those records. */
-  sum: number
-  /** `sent` and `acknowledged` count only the records of this run. */
-  sent: number
-  acknowledged: number
-  /** Checksum of all records sent, acknowledged or not. */
-  sentSum: number
+  acknowledgedChecksum: number
+  /** The checksum that the partition will have once the records in flight are acknowledged too. */
+  sentChecksum: number
+  sentInThisRun: number
+  acknowledgedInThisRun: number
   /** The offset and the producer id of the last acknowledged record. */
   last?: LastRecord | undefined
 }
@@ -43,7 +44,7 @@ export class WrittenRecords {
   constructor(crc32c: Crc32c, earlierProgress: ImportPosition['partitions'], partitionCount: number) {
     this.#crc32c = crc32c
     for (const { partition, records, sum, last } of earlierProgress) {
-      this.#partitions.set(partition, { records, sum, last, sentSum: sum, sent: 0, acknowledged: 0 })
+      this.#partitions.set(partition, { ...createPartitionState(records, sum), last })
       this.records += records
     }
     // After a crash, any partition may have records that the saved position doesn't know about. So it has to list all partitions.
@@ -53,17 +54,18 @@ export class WrittenRecords {
   /** Registers a record as in flight. Call the returned function when it is acknowledged. */
   send(partition: number, record: ImportedRecord, line: number): (last: LastRecord) => void {
     const state = this.#getOrCreateState(partition)
-    const sum = recordSum(this.#crc32c, record, state.sentSum)
-    state.sentSum = sum
-    state.sent += 1
+    const checksumWithRecord = recordSum(this.#crc32c, record, state.sentChecksum)
+    state.sentChecksum = checksumWithRecord
+    state.sentInThisRun += 1
     const sentLine = { line, isDone: false }
     this.#sentLines.push(sentLine)
     this.#lastLine = line
     return last => {
       state.last = last
-      state.acknowledged += 1
-      state.records += 1
-      state.sum = sum
+      state.acknowledgedInThisRun += 1
+      state.acknowledgedTotal += 1
+      // The records of a partition are acknowledged in order, so this checksum covers exactly the acknowledged ones.
+      state.acknowledgedChecksum = checksumWithRecord
       this.records += 1
       sentLine.isDone = true
       this.#advancePastAcknowledged()
@@ -81,22 +83,27 @@ export class WrittenRecords {
   }
 
   /**
-   * Returns the progress of each partition. `isFinal` means that no more records will be sent. `unsureAfter` is null if the count is exact.
-   * Otherwise, more records may have been written after that many of this run, and the next run has to check.
+   * Returns the progress of each partition. `isFinal` means that no more records will be sent, so unused partitions can be left out.
+   * `unsureAfter` is null if the count is exact. Otherwise, it is the number of this run's records that were acknowledged. For example, if
+   * this run has sent 50 records and `unsureAfter` is 30, the next run has to find out how many of the other 20 were written.
    */
   partitions(isFinal: boolean): ImportPosition['partitions'] {
-    const listed = [...this.#partitions].filter(([, { records, sent }]) => !isFinal || records + sent > 0)
-    return listed.map(([partition, { records, sum, sent, acknowledged, last }]) => ({
-      partition,
-      records,
-      sum,
-      unsureAfter: isFinal && sent === acknowledged ? null : acknowledged,
-      ...(last && { last }),
-    }))
+    const isUsed = (state: PartitionState) => state.acknowledgedTotal + state.sentInThisRun > 0
+    const listed = [...this.#partitions].filter(([, state]) => !isFinal || isUsed(state))
+    return listed.map(([partition, state]) => {
+      const isCountExact = isFinal && state.sentInThisRun === state.acknowledgedInThisRun
+      return {
+        partition,
+        records: state.acknowledgedTotal,
+        sum: state.acknowledgedChecksum,
+        unsureAfter: isCountExact ? null : state.acknowledgedInThisRun,
+        ...(state.last && { last: state.last }),
+      }
+    })
   }
 
   #getOrCreateState(partition: number): PartitionState {
-    const state = this.#partitions.get(partition) ?? { records: 0, sum: 0, sentSum: 0, sent: 0, acknowledged: 0 }
+    const state = this.#partitions.get(partition) ?? createPartitionState(0, 0)
     this.#partitions.set(partition, state)
     return state
   }
@@ -109,6 +116,15 @@ export class WrittenRecords {
     this.#firstPendingIndex = 0
   }
 }
+
+/** Creates the state in which a run finds a partition, after earlier runs have written this many records. */
+const createPartitionState = (earlierRecords: number, earlierChecksum: number): PartitionState => ({
+  acknowledgedTotal: earlierRecords,
+  acknowledgedChecksum: earlierChecksum,
+  sentChecksum: earlierChecksum,
+  sentInThisRun: 0,
+  acknowledgedInThisRun: 0,
+})
 
 /** These marks give a null and an empty key or value different checksums. */
 const nullMark = Uint8Array.of(0)

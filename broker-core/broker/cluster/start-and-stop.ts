@@ -73,32 +73,35 @@ const progressEveryMs = 500
  * together. Once all of them are ready, it resolves to a metadata offset. Clients must wait until this broker has applied that offset.
  */
 export function runBroker(createdParts: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
-  // Other brokers share the client listeners. They are served at once, while `clientHold` delays clients until the broker is ready.
+  // Other brokers connect to the client listeners too. They are served at once, while `clientHold` delays clients until it is released.
   const clientHold = new ClientHold()
   const parts: BrokerParts = {
     ...createdParts,
     clientDispatch: listener => clientHold.wrap(createdParts.clientDispatch(listener)),
   }
   const { config, env, failure, listeners, node, security, storage } = parts
-  /** Set by the first stop, kill or failure. Later calls return the same promise. */
+  /** Set by the first stop, kill or failure, so that the broker ends only once. Later calls return the same promise. */
   let termination: Promise<void> | undefined
   const isStopping = (): boolean => termination !== undefined
-
-  const { controller } = listeners
-  controller?.serve(security.dispatch(controller.name, parts.controllerDispatch), parts.controllerLimits)
-  const registration = node.start()
-  const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing(parts, isStopping))
-  const ready = Promise.all([serving, registration.ready]).then(() => {})
-  ready.then(admitClients, (error: unknown) => {
-    // An error during the start, such as a rejected registration, kills the broker. It is ignored if the broker is already stopping.
-    if (!isStopping()) failure.fail(error)
-  })
 
   async function admitClients(): Promise<void> {
     if (clusterReady !== undefined) await waitForCluster(clusterReady, node.metadata, env.timers)
     clientHold.release()
   }
+  /** An error during the start, such as a rejected registration, is a failure of the broker, unless it is already stopping. */
+  function handleStartError(error: unknown): void {
+    if (!isStopping()) failure.fail(error)
+  }
 
+  const { controller: controllerListener } = listeners
+  controllerListener?.serve(security.dispatch(controllerListener.name, parts.controllerDispatch), parts.controllerLimits)
+  const registration = node.start()
+  const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing(parts, isStopping))
+  // The broker is ready when it is serving all of its listeners, and the controller has unfenced it (`registration.ready`).
+  const ready = Promise.all([serving, registration.ready]).then(() => {})
+  ready.then(admitClients, handleStartError)
+
+  // Every `failure.fail`, from this file or from any part of the broker, ends up here. Only the first one counts.
   failure.onFail(error => {
     env.logger.write('error', 'broker.failed', { broker: config.nodeId, kind: error.name, error: failureText(error) })
     termination ??= killAndLogErrors(parts)
@@ -116,9 +119,14 @@ export function runBroker(createdParts: BrokerParts, clusterReady: Promise<numbe
       traffic: parts.traffic,
       ...createBrokerOperations(parts),
       changeSecurity: change => changeSecurity(parts, change, ready),
-      stop: ({ handsOver: movesLeadership } = { handsOver: true }) =>
-        (termination ??= stop(parts, registration, { movesLeadership })),
-      kill: () => (termination ??= kill(parts)),
+      stop({ handsOver } = { handsOver: true }) {
+        termination ??= stop(parts, registration, { movesLeadership: handsOver })
+        return termination
+      },
+      kill() {
+        termination ??= kill(parts)
+        return termination
+      },
     },
     diskFailed: error => handleDiskFailure(parts, error),
   }
@@ -134,14 +142,15 @@ function whenRegistered(node: MetadataNode, nodeId: number, registration: Runnin
     return epoch >= 0 && node.metadata.image().brokers.get(nodeId)?.brokerEpoch === epoch
   }
   return new Promise((resolve, reject) => {
-    const unsubscribe = node.metadata.subscribe(() => check())
-    const check = () => {
+    const unsubscribe = node.metadata.subscribe(resolveIfRegistered)
+    function resolveIfRegistered(): void {
       if (!isRegistered()) return
       unsubscribe()
       resolve()
     }
-    registration.ready.then(check, reject)
-    check()
+    // The epoch comes with the controller's response, which may arrive after the record. No change of the metadata announces that.
+    registration.ready.then(resolveIfRegistered, reject)
+    resolveIfRegistered()
   })
 }
 
@@ -156,6 +165,7 @@ async function startServing(parts: BrokerParts, isStopping: () => boolean): Prom
   for (const directory of storage.directories.online) directory.startMaintenance(maintenanceIntervals(config))
   for (const listener of [listeners.client, ...listeners.others])
     listener.serve(parts.clientDispatch(listener.name), parts.clientLimits(listener.name))
+  // Warnings about the security settings are reported now, and again whenever this broker's dynamic config changes.
   security.configWarnings.report()
   onOwnConfigChange(node.metadata, config.nodeId, () => security.configWarnings.report())
 }
@@ -214,6 +224,7 @@ async function closeDirectory({ config, env, node }: BrokerParts, directory: Log
   }
 }
 
+/** Stops like a crash: leadership is not moved, and the log directories are abandoned instead of being closed cleanly. */
 async function kill({ coordination, data, listeners, node, shares, storage }: BrokerParts): Promise<void> {
   shares.close()
   coordination.close()
@@ -239,12 +250,12 @@ function whenNoOtherBrokerIsActive(node: MetadataNode, nodeId: number): Promise<
       broker => broker.brokerId === nodeId || broker.fenced || broker.inControlledShutdown,
     )
   return new Promise(resolve => {
-    const unsubscribe = node.metadata.subscribe(() => check())
-    const check = () => {
+    const unsubscribe = node.metadata.subscribe(resolveIfAlone)
+    function resolveIfAlone(): void {
       if (!isAlone()) return
       unsubscribe()
       resolve('alone')
     }
-    check()
+    resolveIfAlone()
   })
 }

@@ -1,6 +1,7 @@
 // Finds "stray" settings, which the broker would ignore because their name is mistyped or their listener prefix is wrong.
 // Public Compose files are full of harmless ones, so a stray setting prevents startup only if it was probably meant to restrict access.
 // Example: `authorizer.class=…` resembles `authorizer.class.name`. Ignoring it would leave the broker without ACLs.
+// Each stray setting is checked in two steps: which of the `guards` does its name resemble, and would its value make that guard stricter?
 import { editDistance } from '../../kafka/base/closest-name.ts'
 import { unsupportedProblem } from '../../kafka/model/broker-config-rules.ts'
 import { brokerConfigEntry, scopeOf } from '../../kafka/model/broker-config-table.ts'
@@ -42,14 +43,16 @@ const acceptsTokens = (listener: ListenerSettings): boolean =>
 const acceptsUnsignedTokens = (listener: ListenerSettings): boolean =>
   acceptsTokens(listener) && listener.value(jwksUrlProperty, 'OAUTHBEARER') === null
 
+/** Whether a value turns a feature off. */
 const isOff = (value: string): boolean => /^(none|false)$/i.test(value)
+/** A property that only matters on listeners that accept OAuth tokens. */
 const tokenGuard = (property: string, aliases?: RegExp): Guard => ({
   property,
   mechanism: 'OAUTHBEARER',
   concerns: acceptsTokens,
   ...(aliases === undefined ? {} : { aliases }),
 })
-/** A property that names a Java plug-in. Naming a class that this broker cannot run counts as stricter. */
+/** A property that names a Java plug-in. A class that this broker cannot run might restrict access, so it counts as stricter. */
 const javaClassGuard = (property: string, aliases: RegExp): Guard => ({
   property,
   aliases,
@@ -62,6 +65,7 @@ const validatorClassGuard = (property: string, aliases: RegExp): Guard => ({
   isStricter: wanted => signatureValidators.includes(wanted),
 })
 
+/** The two properties that name a token validator are listed twice, because a value can be stricter for either of two reasons. */
 const guards: readonly Guard[] = [
   {
     property: 'authorizer.class.name',
@@ -97,6 +101,7 @@ const guards: readonly Guard[] = [
   tokenGuard('sasl.oauthbearer.expected.audience', /(expected|valid|oauth|bearer)aud/),
   tokenGuard('sasl.oauthbearer.sub.claim.name'),
   tokenGuard('sasl.oauthbearer.clock.skew.seconds'),
+  // The JAAS options can configure how tokens are validated.
   {
     ...tokenGuard('sasl.jaas.config'),
     concerns: acceptsUnsignedTokens,
@@ -117,14 +122,17 @@ export function strayProblems(node: NodeSettings, notices: ConfigNotices): Confi
   const problems: ConfigProblem[] = []
   for (const [name, value] of node.given) {
     const isKnown = brokerConfigEntry(name) !== undefined
-    const reason = isKnown ? findPrefixProblem(name, node.declared) : 'there is no property of that name'
-    if (reason === undefined) continue
-    const intendedName = findSimilarGuards(name, node.declared).flatMap(guard =>
-      listIntendedNames(guard, name, value.trim(), node),
-    )[0]
-    const message = `${name} would be ignored, and more clients let in than it says: ${reason}. Write ${intendedName}, or remove it`
-    if (intendedName !== undefined) problems.push({ name, message })
-    else if (isKnown) notices.warn(`${name} is ignored: ${reason}`)
+    const whyIgnored = isKnown ? findPrefixProblem(name, node.declared) : 'there is no property of that name'
+    if (whyIgnored === undefined) continue
+    const similarGuards = findSimilarGuards(name, node.declared)
+    const [intendedName] = similarGuards.flatMap(guard => listIntendedNames(guard, name, value.trim(), node))
+    const wouldRestrictAccess = intendedName !== undefined
+    if (wouldRestrictAccess) {
+      const message = `${name} would be ignored, and more clients let in than it says: ${whyIgnored}. Write ${intendedName}, or remove it`
+      problems.push({ name, message })
+    } else if (isKnown) {
+      notices.warn(`${name} is ignored: ${whyIgnored}`)
+    }
   }
   return problems
 }
@@ -152,41 +160,61 @@ function findPrefixProblem(name: string, declared: readonly string[]): string | 
 
 /** Returns the guards that the user may have meant by this name. */
 function findSimilarGuards(name: string, declared: readonly string[]): readonly Guard[] {
+  // In a known name, only the prefix is wrong, so the property itself must match exactly.
   if (brokerConfigEntry(name) !== undefined) return guards.filter(({ property }) => property === scopeOf(name).property)
+  // An unknown name is compared without its case and separators, so `ssl_client_auth` becomes `sslclientauth`.
   const words = name.toLowerCase().split(/[^a-z0-9]+/)
+  const wholeName = words.join('')
   const [firstWord = ''] = words
-  // Only a prefix that seems meant for the broker is skipped. Others, as in `confluent.metrics.reporter.ssl.…`, configure plug-ins.
-  const hasBrokerPrefix =
+  if (!hasBrokerPrefix(name, firstWord, declared)) return guards.filter(guard => resemblesGuard(wholeName, guard))
+  // The prefix may have any length, so every ending is tried: `kafka.ssl.auth` gives `kafkasslauth`, `sslauth` and `auth`.
+  const endings = words.map((_, at) => words.slice(at).join(''))
+  return guards.filter(guard => wholeName.endsWith(removeDots(guard.property)) || endings.some(it => resemblesGuard(it, guard)))
+}
+
+/** Whether a name starts with a prefix that seems meant for the broker. Others, as in `confluent.metrics.reporter.…`, are for plug-ins. */
+function hasBrokerPrefix(name: string, firstWord: string, declared: readonly string[]): boolean {
+  return (
     isClose(firstWord, 'listener') ||
     firstWord.startsWith('listener') ||
     ['kafka', 'cfg', 'plain', 'scram', 'oauthbearer'].includes(firstWord) ||
     declared.some(listener => name.toLowerCase().startsWith(`${listener}.`))
-  const wholeName = words.join('')
-  // The prefix may have any length, so every ending is tried: `kafka.ssl.auth` gives `kafkasslauth`, `sslauth` and `auth`.
-  const candidates = hasBrokerPrefix ? words.map((_, at) => words.slice(at).join('')) : [wholeName]
-  return guards.filter(({ aliases, property }) => {
-    const propertyWithoutDots = property.replaceAll('.', '')
-    const endsWithProperty = hasBrokerPrefix && wholeName.endsWith(propertyWithoutDots)
-    return endsWithProperty || candidates.some(it => aliases?.test(it) === true || isClose(it, propertyWithoutDots))
-  })
+  )
 }
+
+const removeDots = (property: string): string => property.replaceAll('.', '')
+
+/** Whether a name, in lower case and without separators, is a common wrong name for the guard's property, or a typo of it. */
+const resemblesGuard = (joinedName: string, { aliases, property }: Guard): boolean =>
+  aliases?.test(joinedName) === true || isClose(joinedName, removeDots(property))
 
 function isClose(typed: string, correct: string): boolean {
   const typosMax = correct.length < 20 ? 2 : 3
   return Math.abs(typed.length - correct.length) <= typosMax && editDistance(typed, correct) <= typosMax
 }
 
-/** Returns the correct names under which the value would restrict access further. Empty if it would change nothing of the kind. */
-function listIntendedNames(guard: Guard, name: string, wanted: string, { declared, given, listeners }: NodeSettings): string[] {
+/**
+ * Assumes that the stray setting `strayName=wanted` was meant to set this guard. Returns the correct names under which that value would
+ * restrict access further: one for each affected listener, or one for the whole broker. The result is empty if the setting is harmless.
+ */
+function listIntendedNames(guard: Guard, strayName: string, wanted: string, node: NodeSettings): string[] {
   const { concerns, mechanism, property } = guard
-  const defaultValue = brokerConfigEntry(property)?.fallback ?? ''
-  const isStricterThan = (current: string) =>
-    wanted !== '' && wanted !== current && (guard.isStricter?.(wanted, current) ?? wanted !== defaultValue)
-  if (concerns === undefined) return isStricterThan(given.get(property) ?? defaultValue) ? [property] : []
+  const isBrokerWide = concerns === undefined
+  if (isBrokerWide) {
+    const current = node.given.get(property) ?? findDefault(property)
+    return isStricterValue(guard, wanted, current) ? [property] : []
+  }
   // If the stray name mentions a listener, only that one is considered.
-  const namedListener = declared.find(listener => listener === scopeOf(name).listener?.toLowerCase())
-  return listeners
+  const namedListener = node.declared.find(listener => listener === scopeOf(strayName).listener?.toLowerCase())
+  return node.listeners
     .filter(listener => namedListener === undefined || namedListener === listener.name.toLowerCase())
-    .filter(listener => concerns(listener) && isStricterThan(listener.value(property, mechanism) ?? ''))
+    .filter(listener => concerns(listener) && isStricterValue(guard, wanted, listener.value(property, mechanism) ?? ''))
     .map(listener => prefixed(listener.name, property, mechanism))
 }
+
+function isStricterValue({ isStricter, property }: Guard, wanted: string, current: string): boolean {
+  if (wanted === '' || wanted === current) return false
+  return isStricter === undefined ? wanted !== findDefault(property) : isStricter(wanted, current)
+}
+
+const findDefault = (property: string): string => brokerConfigEntry(property)?.fallback ?? ''

@@ -18,9 +18,10 @@ export interface ErrorPrecondition {
 
 type PreconditionsByError = Readonly<Partial<Record<KafkaErrorName, ErrorPrecondition | undefined>>>
 
-/** Returns the preconditions of the errors in one API. Any request can get an error that has none. */
+/** Returns the precondition of each error in one API. An error without a precondition can hit any request. */
 export const listPreconditions = (api: string): PreconditionsByError => ({ ...preconditions, ...preconditionsByApi[api] })
 
+/** Creates a precondition from its description and its test. */
 const only = (requests: string, holds: ErrorPrecondition['holds']): ErrorPrecondition => ({ requests, holds })
 const readArray = (body: Body, field: string) => (body[field] ?? []) as readonly Body[]
 const hasText = (body: Body, field: string) => typeof body[field] === 'string' && body[field] !== ''
@@ -37,19 +38,26 @@ const hasBatch = (request: Body, matches: (header: Uint8Array) => boolean): bool
 const acksAll = only('requests with acks=all', it => it['acks'] === -1)
 const idempotent = only('idempotent producers', it => hasBatch(it, header => batchProducerId(header, 0) >= 0))
 const transactional = only('transactional producers', it => hasText(it, 'transactionalId'))
-// Depending on the API and its version, a member is named at the top level of the request, or in a list of groups or members.
-const member = only('members of a group', it => [it, ...readArray(it, 'groups')].some(part => hasText(part, 'memberId')))
-const staticMember = only('members with a group.instance.id', it =>
-  [it, ...readArray(it, 'members')].some(part => hasText(part, 'groupInstanceId') || hasText(part, 'instanceId')),
-)
+const member = only('members of a group', request => {
+  // Newer versions of OffsetFetch name a member for each of their `groups`. Other requests name it at the top level.
+  const namesMember = (fields: Body) => hasText(fields, 'memberId')
+  return namesMember(request) || readArray(request, 'groups').some(namesMember)
+})
+const staticMember = only('members with a group.instance.id', request => {
+  // The classic APIs call the field `groupInstanceId`, and the newer heartbeats `instanceId`. LeaveGroup has a list of `members`.
+  const namesInstance = (fields: Body) => hasText(fields, 'groupInstanceId') || hasText(fields, 'instanceId')
+  return namesInstance(request) || readArray(request, 'members').some(namesInstance)
+})
+// A member epoch or a session epoch is 0 in the request that joins the group or opens the session.
 const joining = only('members that are joining', it => it['memberEpoch'] === 0)
 const joined = only('members that have joined', it => Number(it['memberEpoch']) > 0)
 const inFetchSession = only('requests in a fetch session', it => Number(it['sessionEpoch']) > 0)
 const inShareSession = only('requests in a share session', it => it['shareSessionEpoch'] !== 0)
 const withLeaderEpoch = only('clients that send a leader epoch', it => {
   const partitions = readArray(it, 'topics').flatMap(topic => readArray(topic, 'partitions'))
-  // In a fetch session, a request omits the partitions that have not changed.
-  return partitions.length === 0 ? inFetchSession.holds(it) : partitions.some(item => Number(item['currentLeaderEpoch']) >= 0)
+  // In a fetch session, a request omits the partitions that have not changed. If it lists none, it is assumed to have sent their epochs.
+  if (partitions.length === 0) return inFetchSession.holds(it)
+  return partitions.some(partition => Number(partition['currentLeaderEpoch']) >= 0)
 })
 const acknowledging = only('requests that acknowledge records', it =>
   readArray(it, 'topics').some(topic =>
@@ -83,6 +91,9 @@ const preconditions: PreconditionsByError = {
 /** Overrides a general precondition with none. */
 const anyRequest = undefined
 
+/** The heartbeat APIs of consumer, share and streams groups all have these preconditions. */
+const heartbeatPreconditions: PreconditionsByError = { GROUP_MAX_SIZE_REACHED: joining, UNKNOWN_MEMBER_ID: joined }
+
 /** For one API, these add to or replace the entries of `preconditions`. */
 const preconditionsByApi: Readonly<Record<string, PreconditionsByError | undefined>> = {
   Produce: {
@@ -112,8 +123,11 @@ const preconditionsByApi: Readonly<Record<string, PreconditionsByError | undefin
       readArray(it, 'topics').some(item => !hasText(item, 'name')),
     ),
   },
+  // These errors are reported for each partition with acknowledgements, so a request without any cannot get them.
   ShareAcknowledge: Object.fromEntries(acknowledgementErrors.map(error => [error, acknowledging])),
+  // A commit without a member id gets this error too, if the group has members.
   OffsetCommit: { UNKNOWN_MEMBER_ID: anyRequest },
+  // LeaveGroup is always about members, but may name them in a list or by their instance ids, which `member` does not check.
   LeaveGroup: { UNKNOWN_MEMBER_ID: anyRequest },
   FindCoordinator: {
     GROUP_AUTHORIZATION_FAILED: only('lookups of a group', it => it['keyType'] === 0),
@@ -132,8 +146,5 @@ const preconditionsByApi: Readonly<Record<string, PreconditionsByError | undefin
     TRANSACTION_ABORTABLE: transactional,
     PRODUCER_FENCED: transactional,
   },
-  // The heartbeat APIs of consumer, share and streams groups.
-  ...Object.fromEntries(
-    Object.values(heartbeatApis).map(({ name }) => [name, { GROUP_MAX_SIZE_REACHED: joining, UNKNOWN_MEMBER_ID: joined }]),
-  ),
+  ...Object.fromEntries(Object.values(heartbeatApis).map(({ name }) => [name, heartbeatPreconditions])),
 }

@@ -7,11 +7,11 @@
 import type { CallContext, Caller } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
 import type { CallName, ParsedOf } from '../../contract/contract.ts'
-import type { CrashingValues } from './decode-guard.ts'
+import type { CrashingValues, DecodeGuard } from './decode-guard.ts'
 import type { RecordSource } from './messages.ts'
 import { toWriteError } from './dedicated-worker.ts'
 import { workerLink, type LinkOptions, type WorkerResponse, type WorkerLink } from './worker-link.ts'
-import { workerIdleMs, type WorkerStore } from './worker-process.ts'
+import { workerIdleMs, type WorkerProcess, type WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { repeatEvery } from '../../base/scheduling/time.ts'
@@ -47,66 +47,20 @@ export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'>
 }
 
 export function createSharedWorker(options: SharedOptions): SharedWorker {
-  const { workers, crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = options
-  const { timers } = workers
-  /** The connections that calls have used. A worker's replacement is sent their settings. */
-  const usedConnections = new Set<string>()
-  /** The request that opened each session, by session id. The worker fills this map, and its replacement reopens the sessions from it. */
-  const openSessions = new Map<string, unknown>()
-  let currentWorker: { readonly link: WorkerLink; end(): void } | undefined
-  let hasLostWorker = false
-  const startWorker = () => {
-    const worker = workers.take()
-    // The guard tells the worker which values to skip and, after a crash, the file to which it logs each value.
-    const guard = crashingValues.guard(hasLostWorker)
-    const endWorker = () => {
-      link.detach()
-      return worker.end()
-    }
-    const onLost = (error: WorkerLost) => {
-      const isCurrentWorker = currentWorker?.link === link
-      if (isCurrentWorker) currentWorker = undefined
-      hasLostWorker = true
-      void endWorker()
-      const hasFoundBadValue = crashingValues.learn(guard)
-      return new SharedWorkerLost(error, hasFoundBadValue)
-    }
-    const linkOptions = {
-      timers,
-      guard,
-      sourceOf,
-      pinOf,
-      onThrottle,
-      usedConnections,
-      survivingValues: openSessions,
-      limits,
-      onLost,
-    }
-    // The link carries the calls to the worker, with a separate port for each caller. It fills `usedConnections` as it does so.
-    const link: WorkerLink = workerLink(worker, linkOptions)
-    // If the worker ends normally, its file of logged values is discarded.
-    return { link, end: () => void endWorker().then(() => crashingValues.discard(guard)) }
-  }
-  const close = () => {
-    idleTimer.stop()
-    currentWorker?.end()
-    currentWorker = undefined
-  }
-  const idleTimer = createIdleTimer(timers, idlePeriods => {
-    const idlePeriodsMax = openSessions.size === 0 ? 1 : idlePeriodsWithSessions
-    if (currentWorker?.link.isBusy() === true) idleTimer.restart()
-    else if (idlePeriods >= idlePeriodsMax) close()
-  })
+  const { workers } = options
+  const supervisor = new WorkerSupervisor(options)
+  const idleTimer = createIdleTimer(workers.timers, supervisor)
   const knownCallers = new WeakSet<Caller>()
+  // Each caller has a message port of its own to the worker.
   const closePortOnDisconnect = (caller: Caller) => {
-    if (!knownCallers.has(caller)) caller.onClose(() => currentWorker?.link.closePort(caller.id))
+    if (!knownCallers.has(caller)) caller.onClose(() => supervisor.link?.closePort(caller.id))
     knownCallers.add(caller)
   }
   const callWorker: SharedWorker['callOnce'] = async (name, input, { caller, signal }) => {
     idleTimer.restart()
-    currentWorker ??= startWorker()
+    const link = supervisor.startWorkerIfNeeded()
     closePortOnDisconnect(caller)
-    return await currentWorker.link.port(caller.id).call(name, input, signal)
+    return await link.port(caller.id).call(name, input, signal)
   }
   return {
     call: (name, input, context) => retryAfterCrash(() => callWorker(name, input, context)),
@@ -118,8 +72,86 @@ export function createSharedWorker(options: SharedOptions): SharedWorker {
         throw toWriteError(error, 'the call')
       }
     },
-    prepare: () => (currentWorker === undefined ? workers.prepare() : idleTimer.restart()),
-    close,
+    prepare: () => (supervisor.link === undefined ? workers.prepare() : idleTimer.restart()),
+    close() {
+      idleTimer.stop()
+      supervisor.endWorker()
+    },
+  }
+}
+
+interface RunningWorker {
+  readonly workerProcess: WorkerProcess
+  /** Tells the worker which values to skip and, after a crash, the file to which it logs each value. */
+  readonly guard: DecodeGuard
+  /** Carries the calls to the worker. */
+  readonly link: WorkerLink
+}
+
+/** Runs at most one worker at a time, and keeps what the next worker needs to continue its work. */
+class WorkerSupervisor {
+  readonly #options: SharedOptions
+  /** The connections that calls have used. The link fills this set, and sends their settings to the next worker. */
+  readonly #usedConnections = new Set<string>()
+  /** The request that opened each session, by session id. The worker fills this map, and the next one reopens the sessions from it. */
+  readonly #openSessions = new Map<string, unknown>()
+  #current: RunningWorker | undefined
+  #hasLostWorker = false
+
+  constructor(options: SharedOptions) {
+    this.#options = options
+  }
+
+  /** Undefined while no worker is running. */
+  get link(): WorkerLink | undefined {
+    return this.#current?.link
+  }
+
+  get hasOpenSessions(): boolean {
+    return this.#openSessions.size > 0
+  }
+
+  startWorkerIfNeeded(): WorkerLink {
+    this.#current ??= this.#startWorker()
+    return this.#current.link
+  }
+
+  /** Ends the worker normally. Its file of logged values is then no longer needed. */
+  endWorker(): void {
+    const worker = this.#current
+    if (worker === undefined) return
+    worker.link.detach()
+    void worker.workerProcess.end().then(() => this.#options.crashingValues.discard(worker.guard))
+    this.#current = undefined
+  }
+
+  #startWorker(): RunningWorker {
+    const { workers, crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = this.#options
+    const workerProcess = workers.take()
+    const guard = crashingValues.guard(this.#hasLostWorker)
+    const link: WorkerLink = workerLink(workerProcess, {
+      timers: workers.timers,
+      guard,
+      sourceOf,
+      pinOf,
+      onThrottle,
+      usedConnections: this.#usedConnections,
+      survivingValues: this.#openSessions,
+      limits,
+      onLost: error => this.#handleLostWorker({ workerProcess, guard, link }, error),
+    })
+    return { workerProcess, guard, link }
+  }
+
+  /** Called when a worker has crashed or hung. The link rejects the pending calls with the error that this returns. */
+  #handleLostWorker({ workerProcess, guard, link }: RunningWorker, error: WorkerLost): SharedWorkerLost {
+    const isCurrentWorker = this.#current?.link === link
+    if (isCurrentWorker) this.#current = undefined
+    this.#hasLostWorker = true
+    link.detach()
+    void workerProcess.end()
+    const hasFoundBadValue = this.#options.crashingValues.learn(guard)
+    return new SharedWorkerLost(error, hasFoundBadValue)
   }
 }
 
@@ -138,17 +170,27 @@ async function retryAfterCrash<Result>(call: () => Promise<Result>): Promise<Res
   }
 }
 
-/** Calls `onPeriod` after each idle period, with the number of periods since the last restart. */
-function createIdleTimer(timers: Timers, onPeriod: (idlePeriods: number) => void) {
+/** Creates the timer that ends the worker once it has been idle for long enough. `restart` counts the idle time from zero again. */
+function createIdleTimer(timers: Timers, supervisor: WorkerSupervisor) {
   let cancel: CancelTimer | undefined
-  return {
-    restart(): void {
-      let idlePeriods = 0
-      cancel?.()
-      cancel = repeatEvery(timers, workerIdleMs, () => onPeriod(++idlePeriods))
-    },
-    stop: (): void => cancel?.(),
+  let idlePeriods = 0
+  function restart(): void {
+    idlePeriods = 0
+    stop()
+    cancel = repeatEvery(timers, workerIdleMs, endWorkerIfIdle)
   }
+  function stop(): void {
+    cancel?.()
+  }
+  function endWorkerIfIdle(): void {
+    if (supervisor.link?.isBusy() === true) return restart()
+    idlePeriods += 1
+    const idlePeriodsMax = supervisor.hasOpenSessions ? idlePeriodsWithSessions : 1
+    if (idlePeriods < idlePeriodsMax) return
+    stop()
+    supervisor.endWorker()
+  }
+  return { restart, stop }
 }
 
 /** `hasFoundBadValue` is true if the value that caused the crash is now known, and will not be decoded again. */

@@ -2,8 +2,6 @@
 // feeds, which produce input records. A "poison" feed is one record that the application cannot parse.
 // A fault tests something only if the application is working before and after it, for example by consuming records. So the schedule runs
 // on a clock that can be stopped: if a fault is planned at 1 s and the application needs 5 s to start, the clock stays at 1 s until then.
-// Each fault and poison record is recorded as a `Disruption`, which is judged later. The times of a `Disruption` are epoch milliseconds.
-// If a fault has failed to hit the application, the disruption's `miss` says why.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
@@ -84,6 +82,10 @@ const computeDurationMs = ({ atMs, untilMs }: PlannedFault): number => untilMs -
 export class ScenarioTimeline {
   /** The faults as they are displayed, in the order of the scenario. Once a fault has begun, its times are real time since the start. */
   readonly faults: ScenarioFaultView[]
+  /**
+   * Each fault and poison record so far, for the verdict on the run. Their times are epoch milliseconds. If a fault has failed to hit the
+   * application, its `miss` says why.
+   */
   readonly disruptions: Disruption[] = []
   /** The offsets of the poison records, by partition name. */
   readonly poison = new Map<string, number[]>()
@@ -109,6 +111,7 @@ export class ScenarioTimeline {
   /** Resolves when all faults are undone and all records acknowledged. `fail` gets the first error, and must abort `tools.signal`. */
   async play(fail: Fail): Promise<void> {
     const { scenario, tools } = this.#parts
+    // Ordinary feeds keep producing in the background. Faults and poison records are the steps, which are played one after the other.
     const runningFeeds = scenario.feeds.flatMap(it => ('poison' in it ? [] : [this.feeder.run(it, this.clock).catch(fail)]))
     try {
       const steps = [...scenario.faults, ...scenario.feeds.filter(it => 'poison' in it)].toSorted((a, b) => a.atMs - b.atMs)
@@ -121,8 +124,10 @@ export class ScenarioTimeline {
     } catch (error) {
       fail(error)
     }
+    // The feeds watch this flag, and finish when it is set.
     this.clock.hasEnded = true
     await Promise.all([...runningFeeds, ...this.#backgroundFaults.map(it => it.ended)])
+    // If `fail` was called, here or in the background, it has aborted the signal. This turns that into a rejection.
     tools.signal.throwIfAborted()
   }
 
@@ -138,13 +143,14 @@ export class ScenarioTimeline {
 
   async #waitForRecovery(): Promise<void> {
     await Promise.all(this.#backgroundFaults.map(it => it.ended))
+    // From now on, a feed with a fixed input sends the rest of its records at once.
     this.clock.areFaultsOver = true
     await this.#waitForUndisturbedWork()
   }
 
   /** Waits until the application has worked in an undisturbed period, and returns the time at which that period began. */
   async #waitForUndisturbedWork(): Promise<number> {
-    // Overlapping disruptions share the undisturbed period before the first of them, which keeps the start of the period in `sinceMs`.
+    // While another disruption lasts, there is nothing to wait for: both share the undisturbed period that began at its `sinceMs`.
     const ongoingDisruption = this.disruptions.find(it => it.untilMs === ongoing)
     if (ongoingDisruption !== undefined) return ongoingDisruption.sinceMs
     const lastDisruptionEndMs = Math.max(0, ...this.disruptions.map(it => it.untilMs))
@@ -164,17 +170,19 @@ export class ScenarioTimeline {
     this.#parts.say(sentence)
   }
 
-  /** Resolves when the schedule may move on. */
+  /** Resolves when the schedule may move on: after the end of a fault on the application, or once a fault on the cluster has begun. */
   async #playFault(planned: PlannedFault, undisturbedSinceMs: number, fail: Fail): Promise<void> {
     const { hold, application } = this.#parts
     try {
       const isTriggered = planned.trigger === undefined || (await this.#waitForTrigger(planned.trigger))
       const disruption = this.#recordBeginning(planned, undisturbedSinceMs)
-      const hasTarget = planned.application === undefined || application?.isRunning === true
-      if (!isTriggered || !hasTarget) this.#recordSkipped(disruption)
+      // A planned fault has either `application`, such as a kill, or `fault`, which hits the cluster.
+      const isApplicationMissing = planned.application !== undefined && application?.isRunning !== true
+      if (!isTriggered || isApplicationMissing) this.#recordSkipped(disruption)
       else if (planned.fault === undefined) await this.#playOnApplication(planned.application, planned, disruption)
       else await this.#startOnCluster(planned.fault, planned, disruption, fail)
     } finally {
+      // If a trigger has frozen the application's requests and the fault has not released them, they continue now.
       hold.release('proceed')
     }
   }

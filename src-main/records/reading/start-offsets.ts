@@ -1,6 +1,6 @@
 // Resolves where the user wants to start reading (oldest, newest, an offset or a time) to an offset in each partition.
 // Timestamps need not ascend with offsets, so a record of a time range may come after the first record beyond that range. To find such
-// "late" records, reading continues for some offsets. A "note" is a message for the user, such as "no records in this time range".
+// "late" records, reading continues for some offsets.
 import type { ClientErrorCode } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -21,6 +21,7 @@ export interface StartOffsets {
   /** The offset at which reading starts, in the order of `partitions`. */
   readonly anchor: Cut
   readonly firstDirection: 'forward' | 'backward'
+  /** Explains why the user may not see the records that they expect. */
   readonly note: string | null
   /** Set if reading stops before the end of a partition, so that late records of the time range may be missed. */
   readonly cutNote: string | null
@@ -54,7 +55,9 @@ export async function resolveStart(client: KafkaClient, request: StartOffsetsReq
   const fromMs = start.kind === 'time' ? start.timestampMs : null
   if (fromMs !== null && untilMs !== null && fromMs >= untilMs) throw badInput('the end of the time range is before its start')
   const boundsRequest: BoundsRequest = { ...request, fromMs, untilMs }
+  // Each entry of `bounds` has the start and end offset of a partition (`log`), and the offsets at which the time range starts and ends.
   const { bounds, held, unreadable } = await lookUpLogBounds(client, boundsRequest)
+  // `ranges` are the offsets to read. They extend beyond the end of the time range, to find late records.
   const { ranges, unorderedNote, cutNote } = await planTimeRange(client, { ...boundsRequest, isThorough }, bounds)
   const narrowedBounds = bounds.map(it => ({ ...it, log: narrowToRange(it.log, ranges.get(it.log.partition)) }))
 
@@ -63,12 +66,21 @@ export async function resolveStart(client: KafkaClient, request: StartOffsetsReq
   const topicHasRecords = wholeLogs.some(hasOffsets)
   const isRangeEmpty = topicHasRecords && !narrowedLogs.some(hasOffsets)
   const startsAfterLastRecord = fromMs !== null && topicHasRecords && bounds.every(it => it.offsetAtStartTime === undefined)
-  const rangeNote = isRangeEmpty ? 'no records in this time range' : (unorderedNote ?? offsetNote(start, wholeLogs))
+  // If nothing follows the start time, the user sees the records before it instead, unless the range also has an end.
+  const readsBackwards = start.kind === 'newest' || (startsAfterLastRecord && untilMs === null)
+
+  // There is room for only one note, so the first that applies is used.
+  let note = unreadableNote(unreadable)
+  if (note === null && startsAfterLastRecord) note = await describeNothingAfter(client, boundsRequest)
+  if (note === null && isRangeEmpty) note = 'no records in this time range'
+  // `unorderedNote` warns that a partition's timestamps are out of order, and `offsetNote` that a requested offset is out of range.
+  note ??= unorderedNote ?? offsetNote(start, wholeLogs)
+
   return {
     partitions: narrowedLogs,
     anchor: narrowedBounds.map(it => chooseStartOffset(start, it)),
-    firstDirection: start.kind === 'newest' || (startsAfterLastRecord && untilMs === null) ? 'backward' : 'forward',
-    note: unreadableNote(unreadable) ?? (startsAfterLastRecord ? await describeNothingAfter(client, boundsRequest) : rangeNote),
+    firstDirection: readsBackwards ? 'backward' : 'forward',
+    note,
     cutNote,
     held,
     timeEnds: collectTimeEnds(bounds),

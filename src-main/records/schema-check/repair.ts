@@ -1,5 +1,6 @@
 // Helps a user whose draft of a schema is incompatible with an earlier version: it marks the problems in the draft's text, and suggests
-// a compatible draft. An `IncompatibleWith` has the earlier version's text (`schema`), the `problems`, and which one is the `reader`.
+// a compatible draft. An `IncompatibleWith` has the earlier version's text (`schema`) and the `problems`. Its `reader` says which schema
+// cannot read the other's data: the draft (`new`) or the `earlier` version.
 import type {
   IncompatibleWith,
   RepairStep,
@@ -19,22 +20,25 @@ import {
 import { fieldsByPath, formatSchema } from '../../formats/outline/schema-fields.ts'
 import { createProblemLocator } from '../../formats/outline/locate-problem.ts'
 
-/**
- * Locates a draft's compatibility problems in its text. If a problem's path refers to the earlier version, the same field of the draft is
- * marked, or the start of the draft if it has no such field.
- */
+/** What is marked for a problem with a field that the draft does not have. */
+const startOfDraft = { from: 0, to: 1 }
+
+/** Locates a draft's compatibility problems in its text. Each problem has a path into one of the two schemas, such as `/fields/2/type`. */
 export function locateProblems(type: SchemaType, draft: string, incompatibility: IncompatibleWith): readonly LocatedProblem[] {
+  // A locator follows a path as far as its schema has it. It returns the last field on the way, such as `customer.id`, and a text range.
   const locateInDraft = createProblemLocator(type, draft)
   const locateInEarlier = createProblemLocator(type, incompatibility.schema)
-  const fields = fieldsByPath(type, draft)
+  const draftFields = fieldsByPath(type, draft)
   return incompatibility.problems.map(({ rule, path, text: message }) => {
     const inDraft = locateInDraft(path)
     const inEarlier = locateInEarlier(path)
-    // Decide which schema the path refers to. In Avro it is always the reader's. In other formats, a path is followed only as far as a
-    // schema has it, so the draft counts only if the path gets further there.
-    const refersToEarlier = type === 'AVRO' ? incompatibility.reader === 'earlier' : inEarlier.field.startsWith(inDraft.field)
+    // In Avro, a path always refers to the reader. In other formats, it refers to the schema in which it leads further.
+    const leadsAsFarInEarlier = inEarlier.field.startsWith(inDraft.field)
+    const refersToEarlier = type === 'AVRO' ? incompatibility.reader === 'earlier' : leadsAsFarInEarlier
     const { field } = refersToEarlier ? inEarlier : inDraft
-    const { from, to } = inDraft.field === field ? inDraft : (fields.get(field) ?? { from: 0, to: 1 })
+    // If the path leads to another field in the draft, as after fields were reordered, the affected field is looked up by its name.
+    const leadsToFieldInDraft = inDraft.field === field
+    const { from, to } = leadsToFieldInDraft ? inDraft : (draftFields.get(field) ?? startOfDraft)
     return { field, from, to, rule, path, message }
   })
 }
@@ -73,52 +77,72 @@ export async function suggestRepair(
     const incompatibility = await findIncompatibility(schema)
     if (incompatibility === null) return { schema: formatSchema(type, schema), steps }
     const next = fixFirstProblem(type, schema, incompatibility)
-    if (next?.schema === undefined || next.schema === schema) return null
+    if (next === undefined || next.schema === schema) return null
     steps.push(next.step)
     schema = next.schema
   }
   return null
 }
 
-interface Edit {
-  readonly step: RepairStep
+interface Fix {
+  readonly kind: RepairStep['kind']
   /** The edited text. Undefined if the edit is not possible. */
   readonly schema: string | undefined
+  /** The enum symbols that were added again. */
+  readonly values?: readonly string[]
 }
 
-/** Fixes the first problem, keeping the draft's additions wherever possible. */
-function fixFirstProblem(type: SchemaType, draft: string, incompatibility: IncompatibleWith): Edit | undefined {
+/** Fixes the first problem, keeping the draft's additions wherever possible. Returns undefined if it cannot be fixed. */
+function fixFirstProblem(
+  type: SchemaType,
+  draft: string,
+  incompatibility: IncompatibleWith,
+): { readonly step: RepairStep; readonly schema: string } | undefined {
   const [problem] = locateProblems(type, draft, { ...incompatibility, problems: incompatibility.problems.slice(0, 1) })
   if (problem === undefined || problem.field === '') return undefined
+  const fix = chooseFix(type, draft, incompatibility, problem)
+  if (fix?.schema === undefined) return undefined
+  return { step: { kind: fix.kind, field: problem.field, values: fix.values ?? [] }, schema: fix.schema }
+}
+
+/** The fix depends on whether the draft has added, removed or changed the affected field. */
+function chooseFix(type: SchemaType, draft: string, incompatibility: IncompatibleWith, problem: LocatedProblem): Fix | undefined {
   const { field, rule } = problem
-  const fields = fieldsByPath(type, draft)
-  const draftField = fields.get(field)
+  const isDraftTheReader = incompatibility.reader === 'new'
+  const draftFields = fieldsByPath(type, draft)
+  const draftField = draftFields.get(field)
   const earlierField = fieldsByPath(type, incompatibility.schema).get(field)
-  const edit = (kind: RepairStep['kind'], schema: string | undefined, values: readonly string[] = []): Edit => ({
-    step: { kind, field, values },
-    schema,
-  })
   // JSON Schema: the problem marks a name in `required`, so removing that name makes the property optional.
-  if (rule === 'REQUIRED_ATTRIBUTE_ADDED' && incompatibility.reader === 'new')
-    return edit('optional', withoutPart(type, draft, problem))
-  // The field is new. Make it optional if that helps, and otherwise drop it.
-  if (earlierField === undefined) {
-    if (draftField === undefined) return undefined
-    if (type === 'AVRO') return edit('optional', replaceRange(draft, draftField, optionalAvroField(textAt(draft, draftField))))
-    if (rule !== 'REQUIRED_FIELD_ADDED') return edit('drop', withoutPart(type, draft, draftField))
-    return edit('optional', replaceRange(draft, draftField, textAt(draft, draftField).replace(/^required/, 'optional')))
-  }
+  if (rule === 'REQUIRED_ATTRIBUTE_ADDED' && isDraftTheReader)
+    return { kind: 'optional', schema: withoutPart(type, draft, problem) }
+
+  const isAdded = earlierField === undefined
+  if (isAdded) return draftField && fixAddedField(type, draft, draftField, rule)
+
   const earlierText = textAt(incompatibility.schema, earlierField)
-  // The field was removed, so bring it back.
-  if (draftField === undefined) {
-    const sibling = findLastSibling(fields, field)
-    return edit('keep', sibling && insertAfter(type, draft, sibling, earlierText))
+  const isRemoved = draftField === undefined
+  if (isRemoved) {
+    // The field is brought back, after the other fields of its parent.
+    const sibling = findLastSibling(draftFields, field)
+    return { kind: 'keep', schema: sibling && insertAfter(type, draft, sibling, earlierText) }
   }
+
   // The field was changed. Add its lost enum symbols again, or else restore its earlier text.
-  const lostSymbols = earlierField.values.filter(value => !draftField.values.includes(value))
-  if (rule === 'MISSING_ENUM_SYMBOLS' && incompatibility.reader === 'new')
-    return edit('keepValues', withValues(draft, problem, lostSymbols), lostSymbols)
-  return edit('restore', replaceRange(draft, draftField, earlierText))
+  if (rule === 'MISSING_ENUM_SYMBOLS' && isDraftTheReader) {
+    const lostSymbols = earlierField.values.filter(value => !draftField.values.includes(value))
+    return { kind: 'keepValues', schema: withValues(draft, problem, lostSymbols), values: lostSymbols }
+  }
+  return { kind: 'restore', schema: replaceRange(draft, draftField, earlierText) }
+}
+
+/** Makes a new field optional if that helps, and otherwise drops it. */
+function fixAddedField(type: SchemaType, draft: string, field: SchemaField, rule: string): Fix {
+  const fieldText = textAt(draft, field)
+  if (type === 'AVRO') return { kind: 'optional', schema: replaceRange(draft, field, optionalAvroField(fieldText)) }
+  // This rule is Protobuf's, for a field with the label `required`.
+  if (rule === 'REQUIRED_FIELD_ADDED')
+    return { kind: 'optional', schema: replaceRange(draft, field, fieldText.replace(/^required/, 'optional')) }
+  return { kind: 'drop', schema: withoutPart(type, draft, field) }
 }
 
 /** Returns the last field that has the same parent as `path`, such as the last one of `items` for `items.price`. */

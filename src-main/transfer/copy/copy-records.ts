@@ -1,8 +1,6 @@
 // Copies records from one topic to another, so that an interrupted copy can resume without duplicates.
-// The records are read and written in rounds of up to a few thousand. A "position" is the checkpoint from which a copy resumes:
-// - `ranges`: the source offsets that remain to be read. `arrived`: the records within them that are already in the target.
-// - `sending`: the records in flight. `written`: how many records the target has acknowledged in each partition.
-// - `lastRead`: the last offset read from each source partition, by which a resumed copy detects a truncated log.
+// The records are read and written in rounds of up to a few thousand. A "position" is the checkpoint from which a copy resumes. It has the
+// source offsets that remain to be read (`ranges`), and is saved before each round is sent, with that round's records (`sending`).
 // Example: a copy fails while offsets 100 to 199 are in flight. The next run finds that 100 to 149 have arrived, and skips them.
 import { toFailure } from '../../base/failures.ts'
 import { type Failure, FailureError } from '../../contract/failure.ts'
@@ -37,8 +35,8 @@ export async function copyRecords(context: CopyContext, reports: CopyReports): P
     const { records } = await copy.interrupt()
     if (context.signal.aborted) return
     const failure = toFailure(error)
-    if (failure.code === 'BUG') throw error
-    if (!copy.hasStartedWriting) throw error
+    // Only an ordinary failure during the writing is extended with how far the copy has got.
+    if (failure.code === 'BUG' || !copy.hasStartedWriting) throw error
     throw new FailureError(describeInterruption(failure, copy.activeSide, records), { cause: error })
   }
 }
@@ -114,7 +112,7 @@ class RunningCopy {
   async interrupt(): Promise<CopyProgress> {
     if (this.#state.position === undefined) return this.#progress.report()
     if (this.#state.writeState !== undefined) {
-      // A write that fails closes the writer itself.
+      // `#write` clears `roundCounts` only after a successful write. A write that fails closes the writer itself.
       const hasWriteFailed = this.#state.roundCounts !== undefined
       if (!hasWriteFailed) await this.#state.writeState.writer.close()
       this.#state.position = withAcknowledgedRecords(this.#state.position, this.#state.writeState)
@@ -125,6 +123,7 @@ class RunningCopy {
   /** Writes one round. The position is stored before its records are sent, and advanced once all of them are acknowledged. */
   async #write(writeState: CopyWriteState, round: Round): Promise<void> {
     const { check, target, writer, targetEnds } = writeState
+    // The position remembers the last batch that was read from each partition, so that a resumed copy can detect a truncated source.
     const positionBefore = withLastRead(this.#state.position as CopyPosition, round)
     const newRecords = withoutArrived(round.records, positionBefore)
     // `leftOut` counts the records that are skipped, for example because they are damaged. `kept` has all the others.
@@ -132,6 +131,8 @@ class RunningCopy {
     if (rejectionError !== undefined) throw rejectionError
     const items = await createWriteItems(this.#context, writeState, kept)
 
+    // After a crash, the next run looks for the records in `sending`. It compares the target with the counts of acknowledged records
+    // (`written`), and may have to read each target partition from its end offset of this moment (`targetEnds`).
     this.#state.position = {
       ...positionBefore,
       sending: items.map(toInFlightEntry),
@@ -141,6 +142,7 @@ class RunningCopy {
     if (items.length > 0) this.#reports.keep?.(this.#state.position)
 
     const { ranges: rangesAfterRound } = round
+    // These counts let the progress advance within the round.
     const counts: CopyRoundCounts = {
       offsets: countOffsets(positionBefore.ranges) - countOffsets(rangesAfterRound),
       records: items.length,
@@ -157,6 +159,7 @@ class RunningCopy {
     })
     this.#state.roundCounts = undefined
 
+    // The whole round is in the target, so the position moves past it.
     const alreadyArrivedCount = round.records.length - newRecords.length
     this.#state.position = {
       ...advancePosition(positionBefore, round, leftOut, alreadyArrivedCount),

@@ -59,14 +59,7 @@ export class FutureLogs {
     const current = asLog(currentLog)
     const existingFuture = this.get(current.topic, current.partition)
     if (existingFuture?.topicId === current.topicId) {
-      // The two logs may have diverged. Like a follower, truncate the future log until all of it agrees with the current log.
-      for (
-        let end = agreedEnd(current, existingFuture);
-        end < existingFuture.logEndOffset;
-        end = agreedEnd(current, existingFuture)
-      ) {
-        existingFuture.truncateTo(end)
-      }
+      truncateToAgreement(existingFuture, current)
       // From now on, the current log remembers its truncations, so that the copy can repeat them.
       current.copying.begin(existingFuture, this.#owner.files)
       return existingFuture
@@ -124,6 +117,7 @@ export class FutureLogs {
       future.openFiles()
       future.inherit(current)
     }
+    // The future log is closed here, and is loaded again below as a new `Log`, from the renamed directory.
     future.close()
     this.#owner.writeCheckpoints()
     const directory = `${path}/${partitionDirectoryName(topic, partition)}`
@@ -133,8 +127,8 @@ export class FutureLogs {
     const { topicId, recoveryPoint, logStartOffset, highWatermark, firstDirtyOffset } = future
     const offsets = { recoveryPoint, logStartOffset, highWatermark, firstDirtyOffset }
     const log = loadLog({ topic, partition, topicId, config, directory, ...offsets, wasClean: true, isNew: false }, context)
-    // Take over the state that cannot be loaded from the files: transactions that ended above the high watermark, and leader epochs
-    // without records.
+    // The files do not have all of the inherited state: they lack transactions that ended above the high watermark, and leader epochs
+    // without records. So the loaded log takes over the producer state and the epochs once more.
     if (current !== undefined) {
       log.producerStates = current.producerStates
       log.epochs.replaceWith(current.epochs.entries)
@@ -147,6 +141,18 @@ export class FutureLogs {
     if (log === undefined) return
     this.#logs.delete(partitionDirectoryName(topic, partition))
     this.#owner.discard(log)
+  }
+}
+
+/**
+ * The two logs may have diverged since the future log was written. Like a follower, it is truncated until all of it agrees with the
+ * current log. That can take several steps, because each step only compares the last leader epoch that is left.
+ */
+function truncateToAgreement(future: Log, current: Log): void {
+  let agreedEndOffset = agreedEnd(current, future)
+  while (agreedEndOffset < future.logEndOffset) {
+    future.truncateTo(agreedEndOffset)
+    agreedEndOffset = agreedEnd(current, future)
   }
 }
 

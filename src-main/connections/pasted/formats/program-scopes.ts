@@ -4,9 +4,9 @@
 
 /** The top level, or an object, list or call whose closing bracket is still to come. */
 interface Scope {
-  /** The name that the scope is assigned to, such as `brokers`. Empty if there is none, in which case `items` are dropped. */
+  /** The name of the setting that `items` become, such as `brokers`. If it is empty, the items are dropped. */
   readonly name: string
-  /** The prefix for the names inside, such as `sasl`. It is empty for a top-level variable such as `config`. */
+  /** The prefix for the named values inside, such as `sasl`. It usually equals `name`, but is empty for a top-level variable. */
   readonly prefix: string
   /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. They are joined into one setting. */
   readonly items: string[]
@@ -58,14 +58,25 @@ export class ProgramScopes {
   }
 
   open(opening: Opening): void {
-    // The positional arguments of a constructor are not settings, so their scope gets no name.
-    const name = opening.isArgumentList ? '' : (opening.name ?? this.#current.name)
-    // In `config = { user: … }`, the name of the variable is not part of the setting's name. In `kafka { user = … }`, `kafka` is.
-    const isVariable = this.isAtTopLevel && !opening.isBlock
-    const prefix = isVariable ? '' : (opening.name ?? this.#current.prefix)
+    const name = this.#chooseName(opening)
+    const prefix = this.#choosePrefix(opening)
     const section = this.#assignSection(opening, name)
     this.#outerScopes.push(this.#current)
     this.#current = { name, prefix, items: [], section, isList: opening.bracket === '[', line: opening.line }
+  }
+
+  /** A bracket without a name of its own, such as an element of a list, inherits the name of the scope around it. */
+  #chooseName(opening: Opening): string {
+    // The positional arguments of a constructor are not settings. Without a name, the scope drops them.
+    if (opening.isArgumentList) return ''
+    return opening.name ?? this.#current.name
+  }
+
+  /** In `config = { user: … }`, the variable is not part of the setting's name. In the block `kafka { user = … }`, `kafka` is. */
+  #choosePrefix(opening: Opening): string {
+    const isVariable = this.isAtTopLevel && !opening.isBlock
+    if (isVariable) return ''
+    return opening.name ?? this.#current.prefix
   }
 
   /** Returns the scope that it has closed, or undefined if no bracket is open. */
@@ -84,16 +95,19 @@ export class ProgramScopes {
 
   /** Each variable, each element of a list and each repetition of a block may describe another cluster, and gets a new section. */
   #assignSection(opening: Opening, scopeName: string): string {
-    const { section, isList } = this.#current
+    const { section: outerSection, isList: isListElement } = this.#current
     if (this.isAtTopLevel) return this.#createSection(opening.name ?? '')
-    if (isList) return this.#createSection(section)
-    if (!opening.isBlock) return section
-    const block = `${section} ${scopeName}`
-    if (this.#seenBlocks.has(block)) return this.#createSection(section)
-    this.#seenBlocks.add(block)
-    return section
+    if (isListElement) return this.#createSection(outerSection)
+    // A nested object, such as `sasl: { … }`, describes the same cluster as the scope around it.
+    if (!opening.isBlock) return outerSection
+    // So does a nested block, unless the section already has a block of that name.
+    const blockKey = `${outerSection} ${scopeName}`
+    if (this.#seenBlocks.has(blockKey)) return this.#createSection(outerSection)
+    this.#seenBlocks.add(blockKey)
+    return outerSection
   }
 
+  /** The number makes each section unique, even if its label is not. */
   #createSection(label: string): string {
     this.#sectionCount += 1
     return `${label} ${this.#sectionCount}`

@@ -24,23 +24,19 @@ const wireGroups: Readonly<Record<ScalarType, string>> = {
 
 /**
  * Lists why `reader` cannot read messages written with `writer`, following Protobuf's rules for updating a message type. The texts treat
- * the writer as the old schema. A schema's `own.file` is its .proto file without the imports, and that file's `fullName` is its package.
+ * the writer as the old schema. A schema's `own.file` is its .proto file without the imports.
  */
-export const findProtoProblems = (reader: ProtoSchema, writer: ProtoSchema): readonly Problem[] => {
-  const comparison = new Comparison(reader, writer)
-  const readerPackage = reader.own.file.fullName
-  const writerPackage = writer.own.file.fullName
-  const packageProblems =
-    readerPackage === writerPackage
-      ? []
-      : [
-          createProblem(
-            'PACKAGE_CHANGED',
-            '',
-            `the package was ${formatPackage(writerPackage)}, now it is ${formatPackage(readerPackage)}`,
-          ),
-        ]
-  return [...packageProblems, ...comparison.messages(reader.own.file.messages, writer.own.file.messages)]
+export const findProtoProblems = (reader: ProtoSchema, writer: ProtoSchema): readonly Problem[] => [
+  ...findPackageChange(reader, writer),
+  ...new Comparison(reader, writer).compareMessages(reader.own.file.messages, writer.own.file.messages),
+]
+
+function findPackageChange(reader: ProtoSchema, writer: ProtoSchema): readonly Problem[] {
+  const { fullName: readerPackage } = reader.own.file
+  const { fullName: writerPackage } = writer.own.file
+  if (readerPackage === writerPackage) return []
+  const text = `the package was ${formatPackage(writerPackage)}, now it is ${formatPackage(readerPackage)}`
+  return [createProblem('PACKAGE_CHANGED', '', text)]
 }
 
 const formatPackage = (name: string): string => (name === '' ? 'not set' : name)
@@ -57,19 +53,21 @@ class Comparison {
   }
 
   /** Matches messages by name and compares them, including their nested messages. */
-  messages(readers: readonly ProtoMessage[], writers: readonly ProtoMessage[]): readonly Problem[] {
+  compareMessages(readers: readonly ProtoMessage[], writers: readonly ProtoMessage[]): readonly Problem[] {
     const byName = new Map(readers.map(message => [nameInFile(message.fullName, this.#reader), message]))
     return writers.flatMap(message => {
       const name = nameInFile(message.fullName, this.#writer)
       const readerMessage = byName.get(name)
       if (readerMessage === undefined)
         return [createProblem('MESSAGE_REMOVED', name, `the message ${name} was removed or renamed`)]
+      // `messageOf` resolves the type names in a message's fields.
       const readerType = this.#reader.types.messageOf(this.#reader.own, readerMessage)
       const writerType = this.#writer.types.messageOf(this.#writer.own, message)
-      return [...this.#compareFields(readerType, writerType), ...this.messages(readerMessage.messages, message.messages)]
+      return [...this.#compareFields(readerType, writerType), ...this.compareMessages(readerMessage.messages, message.messages)]
     })
   }
 
+  /** Fields are matched by their number, so renaming a field is harmless. */
   #compareFields(reader: MessageType, writer: MessageType): readonly Problem[] {
     const key = `${reader.fullName}\n${writer.fullName}`
     if (this.#comparedPairs.has(key)) return []
@@ -77,15 +75,7 @@ class Comparison {
     const path = nameInFile(reader.fullName, this.#reader)
     return [
       ...writer.fields.flatMap(field => this.#compareField(reader, field, path)),
-      ...reader.fields
-        .filter(field => field.isRequired && writer.numbered(field.number)?.isRequired !== true)
-        .map(field =>
-          createProblem(
-            'REQUIRED_FIELD_ADDED',
-            fieldPath(path, field),
-            `${field.name} is required, but was not there in all data`,
-          ),
-        ),
+      ...findNewRequiredFields(reader, writer, path),
       ...findOneofMoves(reader, writer, path),
     ]
   }
@@ -105,44 +95,60 @@ class Comparison {
   }
 
   #compareTypes(readerField: FieldType, writerField: FieldType, path: string): readonly Problem[] {
-    const changeText = `${readerField.name} was ${fieldTypeName(writerField)}, now it is ${fieldTypeName(readerField)}`
-    // Only map fields have a `keyType`.
-    if ((readerField.keyType === undefined) !== (writerField.keyType === undefined))
-      return [createProblem('FIELD_KIND_CHANGED', path, changeText)]
-    if (
-      readerField.keyType !== undefined &&
-      writerField.keyType !== undefined &&
-      wireGroups[readerField.keyType] !== wireGroups[writerField.keyType]
-    )
-      return [createProblem('FIELD_SCALAR_KIND_CHANGED', path, changeText)]
-    const rule = this.#findViolatedRule(readerField.type, writerField.type)
-    if (rule !== undefined) return [createProblem(rule, path, changeText)]
-    // Repeated numbers are packed, so unlike strings and messages, they cannot change between single and repeated.
-    if (readerField.isRepeated !== writerField.isRepeated && readerField.keyType === undefined && isNumeric(readerField))
-      return [createProblem('FIELD_NUMERIC_LABEL_CHANGED', path, changeText)]
+    const rule = this.#findViolatedRule(readerField, writerField)
+    if (rule !== undefined) {
+      const text = `${readerField.name} was ${fieldTypeName(writerField)}, now it is ${fieldTypeName(readerField)}`
+      return [createProblem(rule, path, text)]
+    }
     if (!isMessage(readerField.type) || !isMessage(writerField.type)) return []
     return this.#compareFields(readerField.type, writerField.type)
   }
 
-  /** Returns the name of the rule that a change of type violates, if any. A scalar type is a string, and any other type is an object. */
-  #findViolatedRule(readerType: FieldType['type'], writerType: FieldType['type']): string | undefined {
-    if (typeof readerType === 'string' && typeof writerType === 'string')
-      return wireGroups[readerType] === wireGroups[writerType] ? undefined : 'FIELD_SCALAR_KIND_CHANGED'
-    // An enum is encoded as a number.
-    const [readerGroup, writerGroup] = [readerType, writerType].map(type =>
-      typeof type === 'string' ? wireGroups[type] : toWireGroup(type),
+  /** Returns the name of the first rule that a field's change of type violates, if any. */
+  #findViolatedRule(readerField: FieldType, writerField: FieldType): string | undefined {
+    return (
+      checkMapKeys(readerField, writerField) ??
+      this.#checkValueTypes(readerField.type, writerField.type) ??
+      checkRepetition(readerField, writerField)
     )
-    if (readerGroup !== writerGroup) return 'FIELD_KIND_CHANGED'
+  }
+
+  /** Compares the types of a single value. For a map, that is the type of its values. */
+  #checkValueTypes(readerType: FieldType['type'], writerType: FieldType['type']): string | undefined {
+    if (findWireGroup(readerType) !== findWireGroup(writerType))
+      return isScalar(readerType) && isScalar(writerType) ? 'FIELD_SCALAR_KIND_CHANGED' : 'FIELD_KIND_CHANGED'
     if (!isMessage(readerType) || !isMessage(writerType)) return undefined
     const hasSameName = nameInFile(readerType.fullName, this.#reader) === nameInFile(writerType.fullName, this.#writer)
     return hasSameName ? undefined : 'FIELD_NAMED_TYPE_CHANGED'
   }
 }
 
+/** A map must remain a map, with a compatible type of key. Only a map has a `keyType`. */
+function checkMapKeys({ keyType: readerKey }: FieldType, { keyType: writerKey }: FieldType): string | undefined {
+  if (readerKey === undefined && writerKey === undefined) return undefined
+  if (readerKey === undefined || writerKey === undefined) return 'FIELD_KIND_CHANGED'
+  return wireGroups[readerKey] === wireGroups[writerKey] ? undefined : 'FIELD_SCALAR_KIND_CHANGED'
+}
+
+/** Repeated numbers are packed, so unlike strings and messages, they cannot change between single and repeated. */
+function checkRepetition(readerField: FieldType, writerField: FieldType): string | undefined {
+  const isMap = readerField.keyType !== undefined
+  const hasChanged = readerField.isRepeated !== writerField.isRepeated
+  return hasChanged && !isMap && isNumeric(readerField) ? 'FIELD_NUMERIC_LABEL_CHANGED' : undefined
+}
+
+function findNewRequiredFields(reader: MessageType, writer: MessageType, path: string): readonly Problem[] {
+  const newlyRequired = reader.fields.filter(field => field.isRequired && writer.numbered(field.number)?.isRequired !== true)
+  return newlyRequired.map(field =>
+    createProblem('REQUIRED_FIELD_ADDED', fieldPath(path, field), `${field.name} is required, but was not there in all data`),
+  )
+}
+
 /** A single field may move into a new oneof. If several move, or the oneof already exists, old data could have more than one member set. */
 function findOneofMoves(reader: MessageType, writer: MessageType, path: string): readonly Problem[] {
   const oneofs = new Set(reader.fields.flatMap(field => field.oneof ?? []))
   return [...oneofs].flatMap(oneof => {
+    // The members of the reader's oneof, as the writer has declared them. Those that were in no oneof there have moved.
     const writerFields = reader.fields
       .filter(field => field.oneof === oneof)
       .flatMap(field => writer.numbered(field.number) ?? [])
@@ -151,7 +157,8 @@ function findOneofMoves(reader: MessageType, writer: MessageType, path: string):
     const problemPath = `${path}.${oneof}`
     if (movedFields.length > 1)
       return [createProblem('MULTIPLE_FIELDS_MOVED_TO_ONEOF', problemPath, `${names} were moved into the oneof ${oneof}`)]
-    return movedFields.length === 1 && writerFields.length > 1
+    const hasJoinedExistingFields = movedFields.length === 1 && writerFields.length > 1
+    return hasJoinedExistingFields
       ? [createProblem('FIELD_MOVED_TO_EXISTING_ONEOF', problemPath, `${names} was moved into the oneof ${oneof}`)]
       : []
   })
@@ -161,6 +168,11 @@ const createProblem = (rule: string, path: string, text: string): Problem => ({ 
 const fieldPath = (path: string, field: FieldType): string => `${path}/${field.number}`
 
 const isMessage = (type: FieldType['type']): type is MessageType => typeof type === 'object' && type.kind === 'message'
-const toWireGroup = ({ kind }: Exclude<FieldType['type'], string>): string => (kind === 'enum' ? 'varint' : 'message')
-const isNumeric = ({ type }: FieldType): boolean =>
-  typeof type === 'string' ? wireGroups[type] !== 'text' : type.kind === 'enum'
+const isScalar = (type: FieldType['type']): type is ScalarType => typeof type === 'string'
+const isNumeric = ({ type }: FieldType): boolean => (isScalar(type) ? wireGroups[type] !== 'text' : type.kind === 'enum')
+
+/** An enum is encoded like an integer, so the two can replace each other. */
+function findWireGroup(type: FieldType['type']): string {
+  if (isScalar(type)) return wireGroups[type]
+  return type.kind === 'enum' ? 'varint' : 'message'
+}

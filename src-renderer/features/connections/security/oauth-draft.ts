@@ -59,15 +59,36 @@ export function createOauthDraft(
   }
 }
 
+/**
+ * The groups of inputs that only some token sources need:
+ * - `endpoint`: the URL of the token endpoint, and its trusted certificates.
+ * - `scope`: the options of a token request, which are the scope, the audience and `urlencodesHeader`.
+ * - `secret`: the field `oauthSecret`. With `file`, that secret may be read from a file instead.
+ * - `assertion`: the claims of a signed JWT.
+ */
+type InputGroup = 'endpoint' | 'scope' | 'secret' | 'file' | 'assertion'
+
+const inputsBySource: Readonly<Record<TokenSource, readonly InputGroup[]>> = {
+  // The client secret is not an `oauthSecret`. It is the connection's password.
+  endpoint: ['endpoint', 'scope'],
+  'client-assertion': ['endpoint', 'scope', 'secret', 'file', 'assertion'],
+  'jwt-bearer': ['endpoint', 'scope', 'secret', 'file', 'assertion'],
+  'refresh-token': ['endpoint', 'scope', 'secret', 'file'],
+  password: ['endpoint', 'scope', 'secret'],
+  'access-token': ['secret', 'file'],
+  // The URL of a managed identity contains all of its parameters.
+  'managed-identity': ['endpoint'],
+  command: [],
+  az: [],
+  gcloud: [],
+}
+
 export const isCloudCli = (source: TokenSource): source is 'az' | 'gcloud' => source === 'az' || source === 'gcloud'
-export const usesAssertion = (source: TokenSource): boolean => source === 'client-assertion' || source === 'jwt-bearer'
-export const usesEndpoint = (source: TokenSource): boolean =>
-  source !== 'command' && source !== 'access-token' && !isCloudCli(source)
-export const usesOauthSecret = (source: TokenSource): boolean =>
-  source !== 'endpoint' && source !== 'command' && source !== 'managed-identity' && !isCloudCli(source)
-/** The URL of a managed identity contains all of its parameters. */
-export const usesScope = (source: TokenSource): boolean => usesEndpoint(source) && source !== 'managed-identity'
-const usesFile = (source: TokenSource): boolean => usesOauthSecret(source) && source !== 'password'
+export const usesAssertion = (source: TokenSource): boolean => inputsBySource[source].includes('assertion')
+export const usesEndpoint = (source: TokenSource): boolean => inputsBySource[source].includes('endpoint')
+export const usesOauthSecret = (source: TokenSource): boolean => inputsBySource[source].includes('secret')
+export const usesScope = (source: TokenSource): boolean => inputsBySource[source].includes('scope')
+const usesFile = (source: TokenSource): boolean => inputsBySource[source].includes('file')
 
 const trimToNull = (text: string): string | null => text.trim() || null
 
@@ -83,6 +104,7 @@ export function buildOauthSettings(draft: OauthDraft): OauthSettings {
     caPem: forEndpoint(draft.tokenCaPem),
     command: source === 'command' ? trimToNull(draft.command) : null,
     extensions: Object.fromEntries(parseExtensions(draft.extensions)),
+    // These two sources are saved without a `method`. They are told apart by whether there is a `command`.
     ...(source === 'endpoint' || source === 'command' ? {} : { method: source }),
     ...(audience === null ? {} : { audience }),
     ...(file === null ? {} : { file }),
@@ -108,18 +130,21 @@ export function validateOauth(draft: OauthDraft, isSecretStored: boolean): Oauth
   const { tokenFrom: source, oauthSecret } = draft
   const words = dialogTexts.signIn
   const problems: OauthProblems = {}
+  // Only the source `endpoint` also accepts a `file:` URL, from which the token is read.
   const urlPattern = source === 'endpoint' ? /^(https?|file):\/\/[^\s#]+$/ : /^https?:\/\/[^\s#]+$/
   if (source === 'command' && draft.command.trim() === '') problems.command = words.commandMissing
   if (usesEndpoint(source) && !urlPattern.test(draft.tokenUrl.trim())) problems.tokenUrl = words.endpointError
   if (isCloudCli(source) && draft.allowedCommand !== source) problems.allowedCommand = oauthTexts.confirmFirst
   if (!areFilesAllowed(draft)) problems.allowedFiles = oauthTexts.confirmFilesFirst
   if (source === 'password' && draft.oauthUser.trim() === '') problems.oauthUser = words.required(words.user)
+
   const keepsStoredSecret = isSecretStored && !oauthSecret.isForgotten && draft.savedTokenFrom === source
   const hasSecretFile = usesFile(source) && draft.oauthFile.trim() !== ''
   const hasSecret = oauthSecret.text !== '' || keepsStoredSecret || hasSecretFile
   if (usesOauthSecret(source) && !hasSecret)
     problems.oauthSecret = usesFile(source) ? oauthTexts.secretOrFile : words.required(words.password)
-  if (parseExtensions(draft.extensions).some(([name, value]) => !/^[A-Za-z]+$/.test(name) || value === ''))
-    problems.extensions = words.extensionsError
+
+  const hasInvalidExtension = parseExtensions(draft.extensions).some(([name, value]) => !/^[A-Za-z]+$/.test(name) || value === '')
+  if (hasInvalidExtension) problems.extensions = words.extensionsError
   return problems
 }

@@ -13,7 +13,7 @@ export type SelectedRows = ReturnType<typeof useRowSelection>
 
 interface SelectionState {
   /** Identifies the list of rows that the selection belongs to. */
-  readonly list: string
+  readonly listId: string
   readonly selection: RowSelection | null
   /**
    * Whether a Ctrl-click also marks the row as one of two records to compare. That stops once two are marked or a Shift range is
@@ -25,23 +25,36 @@ interface SelectionState {
 /** The selected rows. A new search or start position clears them, so that rows of an earlier list are never copied. */
 export function useRowSelection({ context, rows, selected, select, isPaging, pager, scan, unsubmittedText }: Messages) {
   // The rows come from paging through the topic, from a scan, or from the live view. Text that is being typed narrows them down.
-  const list = `${context.connection} ${context.topic} ${isPaging ? pager.id : (scan?.id ?? 'live')} ${unsubmittedText}`
-  const emptyState: SelectionState = { list, selection: null, isPairing: true }
+  const rowSourceId = isPaging ? pager.id : (scan?.id ?? 'live')
+  const listId = `${context.connection} ${context.topic} ${rowSourceId} ${unsubmittedText}`
+  const emptyState: SelectionState = { listId, selection: null, isPairing: true }
   const [state, setState] = useState(emptyState)
-  if (state.list !== list) setState(emptyState)
+  if (state.listId !== listId) setState(emptyState)
   const { selection } = state
   const active = selected === null ? null : rowKey(selected)
+
   const choose = (row: RecordRow, how: SelectHow) => {
-    const nextSelection = applyClick(selection, { key: rowKey(row), how, shown: rows.map(rowKey), active })
-    if ((nextSelection?.keys.size ?? 0) > selectedRowsMax)
-      return void toast({ level: 'info', title: texts.foot.tooMany(selectedRowsMax), detail: texts.foot.tooManyHint })
-    const record = { connection: context.connection, topic: context.topic, partition: row.partition, offset: row.offset }
+    const key = rowKey(row)
+    const nextSelection = applyClick(selection, { key, how, shown: rows.map(rowKey), active })
+    const isTooLarge = nextSelection !== null && nextSelection.keys.size > selectedRowsMax
+    if (isTooLarge) {
+      toast({ level: 'info', title: texts.foot.tooMany(selectedRowsMax), detail: texts.foot.tooManyHint })
+      return
+    }
+    const isCtrlClick = how === 'toggle'
+    const isShiftClick = how === 'run'
     // Every click except a Ctrl-click also makes the row the active one.
-    if (how !== 'toggle') select(row)
-    else if (state.isPairing) setMarkedForCompare(record, nextSelection?.keys.has(rowKey(row)) === true)
-    const isPairing = state.isPairing && how !== 'run' && useComparePair.getState().records.length < 2
-    setState(nextSelection === null ? emptyState : { list, selection: nextSelection, isPairing })
+    if (!isCtrlClick) select(row)
+    if (isCtrlClick && state.isPairing) {
+      const record = { connection: context.connection, topic: context.topic, partition: row.partition, offset: row.offset }
+      const isRowSelected = nextSelection?.keys.has(key) === true
+      setMarkedForCompare(record, isRowSelected)
+    }
+    const isPairComplete = useComparePair.getState().records.length >= 2
+    const isPairing = state.isPairing && !isShiftClick && !isPairComplete
+    setState(nextSelection === null ? emptyState : { listId, selection: nextSelection, isPairing })
   }
+
   const keys = selection?.keys ?? null
   const records = useMemo(() => [...(keys ?? [])].map(parseRowKey), [keys])
   return { keys, records, cursor: selection?.cursor ?? active, choose, clear: () => setState(emptyState) }
@@ -72,7 +85,7 @@ interface RowSelection {
   /** The row where a Shift range starts. */
   readonly anchor: string
   /** The selection without the current Shift range, so that the range can shrink again. */
-  readonly beforeRun: ReadonlySet<string>
+  readonly keysOutsideRange: ReadonlySet<string>
 }
 
 interface RowClick {
@@ -92,9 +105,10 @@ function applyClick(before: RowSelection | null, { key, how, shown, active }: Ro
   const startKey = active !== null && shown.includes(active) ? active : key
   if (how === 'toggle') {
     const keys = before === null ? new Set([startKey, key]) : toggleInSet(before.keys, key)
-    return keys.size === 0 ? null : { keys, cursor: key, anchor: key, beforeRun: keys }
+    return keys.size === 0 ? null : { keys, cursor: key, anchor: key, keysOutsideRange: keys }
   }
-  const { anchor, beforeRun } = before ?? { anchor: startKey, beforeRun: new Set<string>() }
-  const keys = marksAfterClick(beforeRun, shown, { from: shown.indexOf(anchor), to: shown.indexOf(key), isRange: true })
-  return { keys, cursor: key, anchor, beforeRun }
+  // What remains is a Shift-click. The range from the anchor to this row replaces the previous range.
+  const { anchor, keysOutsideRange } = before ?? { anchor: startKey, keysOutsideRange: new Set<string>() }
+  const keys = marksAfterClick(keysOutsideRange, shown, { from: shown.indexOf(anchor), to: shown.indexOf(key), isRange: true })
+  return { keys, cursor: key, anchor, keysOutsideRange }
 }

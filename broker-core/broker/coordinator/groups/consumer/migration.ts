@@ -30,7 +30,10 @@ export function decideAnyJoin(state: GroupsState, command: JoinCommand, nowMs: n
   return decision.facts.length === 0 ? decision : { ...decision, facts: [...groupTombstones(group), ...decision.facts] }
 }
 
-/** Looks up the group of a ConsumerGroupHeartbeat. Joining may turn a classic group into a consumer group (CG-11). */
+/**
+ * Looks up the group of a ConsumerGroupHeartbeat. Joining may turn a classic group into a consumer group (CG-11). The caller validates
+ * the request against `group`, which is undefined if there is no consumer group, and then handles it on the result of `createDraft`.
+ */
 export function groupForConsumer(
   state: GroupsState,
   command: ConsumerHeartbeatCommand,
@@ -40,12 +43,24 @@ export function groupForConsumer(
   const { groupId } = command
   const group = consumerGroupIn(state, groupId) ?? classicGroupIn(state, groupId)
   if (group === undefined || group.type === 'consumer') return { group, createDraft: () => new ConsumerDraft(group, groupId) }
-  // From here on, the group is classic. Only a member that is joining can convert it.
-  const isJoining = command.memberEpoch === joinEpoch
-  if (isJoining && isEmptyGroup(group)) return { group: undefined, createDraft: () => replaceEmptyGroup(group) }
-  const upgradedDraft = isJoining && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
-  if (upgradedDraft !== undefined) return { group: upgradedDraft.group, createDraft: () => upgradedDraft }
-  return { group: undefined, createDraft: () => draftNewGroup(groupId), isUpgradeRejected: true }
+  return convertClassicGroup(group, command, nowMs, context)
+}
+
+/** Only a member that is joining can convert a classic group. An empty group is replaced, and one with members is upgraded. */
+function convertClassicGroup(
+  group: ClassicGroup,
+  { groupId, memberEpoch }: ConsumerHeartbeatCommand,
+  nowMs: number,
+  context: GroupContext,
+): GroupLookup {
+  // The caller responds to this with GROUP_ID_NOT_FOUND.
+  const rejection: GroupLookup = { group: undefined, createDraft: () => draftNewGroup(groupId), isUpgradeRejected: true }
+  const isJoining = memberEpoch === joinEpoch
+  if (!isJoining) return rejection
+  if (isEmptyGroup(group)) return { group: undefined, createDraft: () => replaceEmptyGroup(group) }
+  if (!mayUpgrade(group, context)) return rejection
+  const upgradedDraft = upgrade(group, nowMs, context)
+  return upgradedDraft === undefined ? rejection : { group: upgradedDraft.group, createDraft: () => upgradedDraft }
 }
 
 /** Starts a draft that has no existing consumer group to copy. */
@@ -91,9 +106,9 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
       classic: { sessionTimeoutMs: member.sessionTimeoutMs, protocols: member.protocols },
     })
   }
-  // The members are followed by the group's epoch, the target assignment, and each member's current assignment.
-  // The hash of the subscribed topics' metadata has not been computed yet.
-  draft.emit({ kind: 'consumer-epoch', groupId, epoch: generationId, metadataHash: 0n })
+  // After the members' records come those for the group's epoch, the target assignment, and each member's current assignment.
+  const uncomputedTopicsHash = 0n
+  draft.emit({ kind: 'consumer-epoch', groupId, epoch: generationId, metadataHash: uncomputedTopicsHash })
   for (const { member, partitions } of members) {
     const target: TargetAssignment = new Map(partitions.map(({ topicId, partitions: ids }) => [topicId, new Set(ids)]))
     draft.emit({ kind: 'consumer-target', groupId, memberId: member.memberId, target })
