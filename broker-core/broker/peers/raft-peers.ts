@@ -40,10 +40,10 @@ export function raftPeers(options: RaftPeersOptions): RaftPeers & { close(): voi
     request: RequestOf<A>,
   ): Promise<ResponseOf<A>> {
     try {
-      const connection = await connections.to(nodeId, purpose)
+      const connection = await connections.getOrOpen(nodeId, purpose)
       const version = connection.negotiatedVersion(api)
       if (version === undefined) {
-        // Another broker's client listener may use the voter's old address by now.
+        // The voter's old address may by now belong to another broker's client listener, which does not serve the quorum's APIs.
         connections.misdirected(nodeId)
         throw new PeerFailure('disconnected', `node ${nodeId} does not serve ${api.name}`)
       }
@@ -81,7 +81,10 @@ export function raftPeers(options: RaftPeersOptions): RaftPeers & { close(): voi
   }
 }
 
-/** Opens and reuses the connections to other nodes. If a node has several addresses, a failure moves on to the next one. */
+/**
+ * Opens and reuses the connections to other nodes. A node may have several addresses, of which new connections use the *current* one.
+ * When that address fails, the next one in the list becomes the current one.
+ */
 class PeerConnections {
   readonly #options: RaftPeersOptions
   /** The key consists of the node id and the purpose, as in `2-fetch`. */
@@ -102,17 +105,18 @@ class PeerConnections {
   }
 
   /** Returns the connection to a node for this purpose, and opens it if necessary. */
-  async to(nodeId: number, purpose: Purpose): Promise<OutboundConnection> {
+  async getOrOpen(nodeId: number, purpose: Purpose): Promise<OutboundConnection> {
     const key = `${nodeId}-${purpose}`
     const endpoints = this.#options.endpointsOf(nodeId)
     const existing = this.#connections.get(key)
     if (existing !== undefined && endpoints.some(endpoint => isSameEndpoint(endpoint, existing.endpoint))) return existing.opening
     // If there is a connection, it leads to an address that the node no longer has.
     this.#disconnect(key)
-    const endpoint = this.#findNextEndpoint(nodeId)
+    const endpoint = this.#findCurrentEndpoint(nodeId)
     if (endpoint === undefined || this.#isClosed) throw new PeerFailure('disconnected', `no endpoint of node ${nodeId}`)
     const opening = this.open(endpoint, nodeId)
     this.#connections.set(key, { endpoint, opening })
+    // By the time this runs, a newer connection may have taken the key.
     const forget = () => {
       if (this.#connections.get(key)?.opening === opening) this.#connections.delete(key)
     }
@@ -120,19 +124,22 @@ class PeerConnections {
       this.#markFailed(nodeId, endpoint)
       forget()
     }
-    opening.then(connection => (this.#isClosed ? connection.close() : connection.closed.then(forget)), onConnectFailure)
+    // `close` may have been called while the connection was being opened.
+    const onConnected = (connection: OutboundConnection) => (this.#isClosed ? connection.close() : connection.closed.then(forget))
+    opening.then(onConnected, onConnectFailure)
     return opening
   }
 
   /** Called when a different node has responded at this node's address. Disconnects, so that the next request tries another address. */
   misdirected(nodeId: number): void {
-    const next = this.#findNextEndpoint(nodeId)
+    const currentEndpoint = this.#findCurrentEndpoint(nodeId)
     // With only one address, there is no alternative to try.
-    if (next === undefined || this.#options.endpointsOf(nodeId).length < 2) return
+    if (currentEndpoint === undefined || this.#options.endpointsOf(nodeId).length < 2) return
     const keys = purposes.map(purpose => `${nodeId}-${purpose}`)
-    const endpointsInUse = keys.flatMap(key => this.#connections.get(key)?.endpoint ?? [])
-    // Without a connection to that address, the response came from an earlier one and says nothing against this one.
-    if (endpointsInUse.some(endpoint => isSameEndpoint(endpoint, next))) this.#markFailed(nodeId, next)
+    const connectedEndpoints = keys.flatMap(key => this.#connections.get(key)?.endpoint ?? [])
+    // If no connection uses the current address, the wrong node has responded at an earlier address. The current one is then kept.
+    const isCurrentEndpointInUse = connectedEndpoints.some(endpoint => isSameEndpoint(endpoint, currentEndpoint))
+    if (isCurrentEndpointInUse) this.#markFailed(nodeId, currentEndpoint)
     for (const key of keys) this.#disconnect(key)
   }
 
@@ -141,8 +148,8 @@ class PeerConnections {
     for (const key of [...this.#connections.keys()]) this.#disconnect(key)
   }
 
-  /** Returns the address for the next connection: the node's first one, or the one after the last that failed, wrapping around. */
-  #findNextEndpoint(nodeId: number): Endpoint | undefined {
+  /** Returns the node's first address, or else the one after the last that failed, wrapping around. */
+  #findCurrentEndpoint(nodeId: number): Endpoint | undefined {
     const endpoints = this.#options.endpointsOf(nodeId)
     const lastFailed = this.#lastFailedEndpoints.get(nodeId)
     const nextIndex = lastFailed === undefined ? 0 : endpoints.findIndex(endpoint => isSameEndpoint(endpoint, lastFailed)) + 1
@@ -151,8 +158,9 @@ class PeerConnections {
 
   /** Moves on to the next address, unless that has already happened. Otherwise two simultaneous failures could skip an address. */
   #markFailed(nodeId: number, endpoint: Endpoint): void {
-    const next = this.#findNextEndpoint(nodeId)
-    if (next !== undefined && isSameEndpoint(next, endpoint)) this.#lastFailedEndpoints.set(nodeId, endpoint)
+    const currentEndpoint = this.#findCurrentEndpoint(nodeId)
+    const isStillCurrent = currentEndpoint !== undefined && isSameEndpoint(currentEndpoint, endpoint)
+    if (isStillCurrent) this.#lastFailedEndpoints.set(nodeId, endpoint)
   }
 
   #disconnect(key: string): void {

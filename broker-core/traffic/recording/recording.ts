@@ -1,8 +1,6 @@
-// Records client requests with their responses for the live list of requests. `Recording.handle` wraps the server's handling of a frame:
-// it decides which watchers (subscribers) want the request, lets the server handle it, and adds the result to their buffers.
-// Watchers poll with `take`. Each admits only a limited rate of requests, so under heavy load it gets a sample.
-// A `Peer` is the client's end of one connection. A `Connection` is what the broker has learned about it. Its client is *identified* at
-// the first request after ApiVersions, when its library and user are known too. It then has a key, by which watchers select it.
+// Records client requests with their responses, for the live list of requests. Whoever shows that list is a *watcher*, and polls `take`.
+// `Recording.handle` wraps the server's handling of a request: it decides which watchers want the request, lets the server handle it, and
+// adds the result to their buffers. Each watcher admits only a limited rate of requests, so under heavy load it gets a sample.
 
 import type { Clock } from '../../kafka/env/clock.ts'
 import { ipOf } from '../../kafka/env/network.ts'
@@ -29,7 +27,10 @@ interface RecordingOptions {
   readonly topicNames: TopicNames
   /** Whether the client id is that of another broker or controller. Their requests are not recorded. */
   isNode(clientId: string): boolean
-  /** Returns null for a connection from another node, and undefined before the first request. */
+  /**
+   * Returns what the broker has learned about the connection of a peer, which is the remote end of a socket. It is null if the peer is
+   * another broker or controller, and undefined before the peer's first request.
+   */
   connectionOf(peer: Peer): Connection | null | undefined
 }
 
@@ -41,7 +42,8 @@ export interface FrameServer<From extends Peer> {
   awaitsBareToken(from: From): boolean
 }
 
-interface ConnectionState {
+/** What the recording itself remembers about one connection. */
+interface PeerState {
   /** From the most recent request header. */
   clientId: string
   /** When a request of this connection was last recorded. */
@@ -65,7 +67,7 @@ interface RequestContent {
 /** A request that has no response yet. */
 interface PendingRequest extends RequestContent {
   readonly peer: Peer
-  readonly state: ConnectionState
+  readonly state: PeerState
   readonly watchers: readonly Watcher[]
   readonly isSaslToken: boolean
   /** When the request arrived, by the wall clock and by the monotonic clock. */
@@ -86,7 +88,7 @@ const unreadContent: RequestContent = { header: undefined, api: undefined, body:
 export class Recording {
   readonly #options: RecordingOptions
   readonly #watchers = new WatcherSet()
-  readonly #state = new WeakMap<Peer, ConnectionState>()
+  readonly #state = new WeakMap<Peer, PeerState>()
   /** Maps the bytes of a large reply to the response from which they were encoded. */
   readonly #largeResponses = new WeakMap<readonly Uint8Array[], unknown>()
 
@@ -95,8 +97,8 @@ export class Recording {
   }
 
   /**
-   * Returns what was recorded for a watcher since its last call. Its first call starts recording the clients with these keys, or all
-   * clients for null. Recording stops when the calls stop.
+   * Returns what was recorded for a watcher since its last call. Its first call starts recording the clients that `keys` selects, or
+   * all clients for null. Recording stops when the calls stop.
    */
   take(watcherId: number, keys: readonly string[] | null): RecordedRequests {
     return this.#watchers.poll(watcherId, keys, this.#options.clock.monotonicMs())
@@ -151,11 +153,13 @@ export class Recording {
     if (isKnownNodeConnection) return undefined
     const isSaslToken = server.awaitsBareToken(peer)
     const state = this.#getState(peer)
-    // Until the client has been identified, watchers select it by its host and by the client id in each header.
+    // `connection.client` is only set at the first request after ApiVersions, when the client's library and user are known too.
+    // Until the client has been identified in this way, watchers select it by its host and by the client id in each header.
     const needsClientIdFromHeader = connection?.client === undefined && !isSaslToken
     if (needsClientIdFromHeader) state.clientId = truncateText(tryReadHeader(frame)?.clientId ?? '')
-    const isFirstRequest = connection === undefined
-    if (isFirstRequest && isNode(state.clientId)) return undefined
+    // At a connection's first request, `connectionOf` cannot tell yet whether it comes from a node.
+    const isNewNodeConnection = connection === undefined && isNode(state.clientId)
+    if (isNewNodeConnection) return undefined
     const watchers = this.#selectWatchers(identifySender(connection, state, peer), state)
     if (watchers === undefined) return undefined
     // The request is going to be recorded, so it is worth decoding. The content of a SASL token is never recorded.
@@ -165,7 +169,7 @@ export class Recording {
   }
 
   /** Returns undefined if no watcher both wants the sender and has room for another request. */
-  #selectWatchers(sender: RequestSender, state: ConnectionState): Watcher[] | undefined {
+  #selectWatchers(sender: RequestSender, state: PeerState): Watcher[] | undefined {
     const nowMs = this.#options.clock.monotonicMs()
     const isQuiet = nowMs - state.recordedMs >= quietMs
     const selected = this.#watchers.admit(sender, isQuiet, nowMs)
@@ -179,6 +183,7 @@ export class Recording {
     const nowMs = this.#options.clock.monotonicMs()
     const connection = this.#options.connectionOf(peer)
     const canDecodeReply = api !== undefined && header !== undefined && reply !== undefined
+    // `reply` is the encoded frame. This has the decoded `response`, and the `message` in the form that the watchers get.
     const recordedResponse = canDecodeReply
       ? recordResponse(api, header.apiVersion, reply, this.#largeResponses.get(reply))
       : undefined
@@ -216,7 +221,7 @@ export class Recording {
     return isExpected ? { ...summary, routine: 'expected-error' } : summary
   }
 
-  #getState(peer: Peer): ConnectionState {
+  #getState(peer: Peer): PeerState {
     let state = this.#state.get(peer)
     if (state === undefined) {
       state = { clientId: '', recordedMs: -Infinity, notLeaderErrorMs: -Infinity }
@@ -239,5 +244,6 @@ function readContent(frame: Uint8Array, apis: ReadonlyMap<number, Api>): Request
 const describeCloseReason = (reason: string, header: RequestHeader | undefined): string =>
   header === undefined ? 'the broker has refused it' : truncateText(reason)
 
-const identifySender = (connection: Connection | null | undefined, { clientId }: ConnectionState, peer: Peer): RequestSender =>
+/** Returns what watchers select a request by: the identity of its client if that is known, and otherwise its client id and host. */
+const identifySender = (connection: Connection | null | undefined, { clientId }: PeerState, peer: Peer): RequestSender =>
   connection?.client?.identity ?? { clientId, host: ipOf(peer.remoteAddress) }

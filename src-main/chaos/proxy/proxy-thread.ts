@@ -1,3 +1,8 @@
+// The entry point of the thread that runs a Kafka proxy, which sits between clients and a cluster to observe requests and inject faults.
+// The parent thread controls it by calling `methods`. This thread runs until it is terminated, which closes its ports and connections.
+//
+// A saved connection is *pinned* to the id of the cluster that it first reached. If one of its addresses later leads to another cluster,
+// that is recorded as a *mismatch*. The parent thread owns the pin and the mismatches. This thread has copies, and reports its changes.
 import { parentPort } from 'node:worker_threads'
 import { endpointText, reachableEndpoint } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
@@ -20,20 +25,15 @@ import { securityOptions } from '../../connections/authentication/credentials.ts
 import { tunneledNetwork } from '../../connections/tunnels/client-tunnel.ts'
 import type { ProxyHostMethods, ProxyTarget, ProxyThreadMethods } from './start-proxy.ts'
 
-// The entry point of the thread that runs a Kafka proxy, which sits between clients and a cluster to observe requests and inject faults.
-// The thread runs until it is terminated, which closes its ports and connections. The `host` is the thread that started it.
-// A "pin" remembers the id of the cluster that a connection first reached, and a "mismatch" records that an address has since led to
-// another cluster. The host owns both. This thread has copies, and reports its changes to the host.
-
 if (parentPort === null) throw new Error('this file runs as a worker thread of Brokerbench')
-const host = rpcClient<ProxyHostMethods>(parentPort)
+const parentThread = rpcClient<ProxyHostMethods>(parentPort)
 trimHeapRegularly()
 
+// `start` sets all four. Until then, they only have placeholder values.
 let proxy: KafkaProxy | undefined
 let isReadOnly = true
 let mismatches = copyMismatches()
-// A placeholder until `start` is called.
-let pin = createPin({ advice: '' })
+let pin = copyPin({ advice: '' })
 
 const methods: ProxyThreadMethods = {
   start,
@@ -46,26 +46,28 @@ const methods: ProxyThreadMethods = {
 // An error in any other method than `start` crashes the thread.
 serveRpc(parentPort, methods, { mayFail: ['start'] })
 
-function createPin(snapshot: PinSnapshot) {
-  // The pin gets no mismatches (null), because they are kept separately here.
-  return remotePin(snapshot, clusterId => host.notify('learnClusterId', clusterId), null)
+function copyPin(snapshot: PinSnapshot) {
+  // A pin normally includes its mismatches. Here they are kept separately, because `movePin` may replace them and keep the pin.
+  const ownMismatches = null
+  return remotePin(snapshot, clusterId => parentThread.notify('learnClusterId', clusterId), ownMismatches)
 }
 
 function copyMismatches(known?: readonly Mismatch[]) {
-  return createMismatches(known, mismatch => host.notify('addMismatch', mismatch))
+  return createMismatches(known, mismatch => parentThread.notify('addMismatch', mismatch))
 }
 
-/** Takes over the host's current pin. If the user has accepted another cluster id, `pinMoved` makes the proxy's clients reconnect. */
+/** Updates this thread's copies from those of the parent thread. */
 function movePin(next: PinSnapshot): void {
   mismatches = copyMismatches(next.mismatches)
   const previousId = pin.expectedId()
   if (next.id === undefined || next.id === previousId) return
-  pin = createPin(next)
+  pin = copyPin(next)
+  // If the pin had an id before, the user has accepted another cluster. The proxy then makes its clients reconnect.
   if (previousId !== undefined) proxy?.pinMoved()
 }
 
 async function start(target: ProxyTarget, snapshot: PinSnapshot): Promise<void> {
-  pin = createPin(snapshot)
+  pin = copyPin(snapshot)
   mismatches = copyMismatches(snapshot.mismatches)
   isReadOnly = target.isReadOnly
   proxy = new KafkaProxy(
@@ -80,23 +82,28 @@ async function start(target: ProxyTarget, snapshot: PinSnapshot): Promise<void> 
         learn: id => pin.learn(id),
         mismatches: { list: () => mismatches.list(), add: it => mismatches.add(it) },
       },
-      // Returns the address that is really connected to after address mappings, or undefined if there is a tunnel (`relay`).
+      // Returns the address that the proxy really connects to, after address mappings. Undefined if it uses a tunnel (`relay`).
       dialled: endpoint => (target.route?.relay ? undefined : reachableEndpoint(target.route?.mappings ?? [], endpoint)),
       isReadOnly: () => isReadOnly,
-      notice: sentence => host.notify('notice', sentence),
-      listening: addresses => host.notify('listening', addresses),
+      notice: sentence => parentThread.notify('notice', sentence),
+      listening: addresses => parentThread.notify('listening', addresses),
     },
     { ...nodeEnv(), network: tunneledNetwork(target.route) },
   )
   try {
     await proxy.start()
   } catch (error) {
-    if (error instanceof ClusterReplacedError) throw error
-    // OwnAddress means that an address of the cluster leads back to the proxy itself.
-    if (error instanceof OwnAddress) throw refused(error.message, undefined, 'PORT_UNAVAILABLE')
-    if (error instanceof NetworkError && error.kind === 'address-in-use')
-      throw refused(`port ${target.port} on 127.0.0.1 is already in use: choose another one`, undefined, 'PORT_UNAVAILABLE')
-    const detail = error instanceof NetworkError ? error.detail : messageOf(error)
-    throw new Error(`cannot use ${target.bootstrap.map(endpointText).join(',')}: ${detail}`, { cause: error })
+    throw explainStartError(error, target)
   }
+}
+
+/** Returns the error that the user sees if the proxy cannot start. */
+function explainStartError(error: unknown, target: ProxyTarget): Error {
+  if (error instanceof ClusterReplacedError) return error
+  // OwnAddress means that an address of the cluster leads back to the proxy itself.
+  if (error instanceof OwnAddress) return refused(error.message, undefined, 'PORT_UNAVAILABLE')
+  if (error instanceof NetworkError && error.kind === 'address-in-use')
+    return refused(`port ${target.port} on 127.0.0.1 is already in use: choose another one`, undefined, 'PORT_UNAVAILABLE')
+  const detail = error instanceof NetworkError ? error.detail : messageOf(error)
+  return new Error(`cannot use ${target.bootstrap.map(endpointText).join(',')}: ${detail}`, { cause: error })
 }

@@ -1,3 +1,7 @@
+// The HTTP client for a connection's REST services, such as the schema registry and Kafka Connect. A request is repeated at three levels:
+// 1. `requestFromAny` moves on to the service's next address after an outage.
+// 2. `sendWithRetries` waits and tries the same address again after status 429 (Too Many Requests).
+// 3. `send` tries once more at once if the server has closed a kept-alive connection.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type EndWrite, readOnlyError } from '../../../broker-core/client/write-guard.ts'
 import type { HttpAddress } from './http-address.ts'
@@ -39,6 +43,9 @@ interface RestService {
   problemOf(response: HttpResponse, url: string, hasCredentials: boolean): HttpError | undefined
 }
 
+/** The options of one request, together with the content type and the size limit of its service. */
+type SendOptions = RequestOptions & RestService
+
 /** The time limit for one address, until the whole response has arrived. */
 const requestTimeoutMs = 8_000
 
@@ -54,7 +61,9 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
     options: RequestOptions,
   ) => {
     const url = `${options.baseUrl?.(target.url) ?? target.url}${path}`
-    const response = await sendWithRetries(url, target, { ...headers, ...options.headers }, { ...service, ...options })
+    const allHeaders = { ...headers, ...options.headers }
+    const sendOptions: SendOptions = { ...service, ...options }
+    const response = await sendWithRetries(url, target, allHeaders, sendOptions)
     const problem = service.problemOf(response, url, 'authorization' in headers)
     if (problem !== undefined) throw problem
     return response.text
@@ -79,15 +88,15 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
   }
   return {
     async request(path, options = {}) {
-      const endWrite = isReadRequest(path, options) ? undefined : admitWrite(address, path, options)
+      const reportOutcomeToGuard = isReadRequest(path, options) ? undefined : admitWrite(address, path, options)
       try {
         const text = await requestFromAny(path, options)
-        endWrite?.(undefined)
+        reportOutcomeToGuard?.(undefined)
         return text
       } catch (error) {
         // The service's own message is left out, because it may quote a secret.
         const status = (error as HttpError).response?.status
-        endWrite?.({ message: status === undefined ? 'no valid response' : `status ${status}`, kafkaError: null })
+        reportOutcomeToGuard?.({ message: status === undefined ? 'no valid response' : `status ${status}`, kafkaError: null })
         throw error
       }
     },
@@ -115,13 +124,15 @@ async function sendWithRetries(
   url: string,
   target: HttpTarget,
   headers: Readonly<Record<string, string>>,
-  options: RequestOptions & RestService,
+  options: SendOptions,
 ): Promise<HttpResponse> {
   const { signal } = options
   for (let retries = 0; ; retries += 1) {
     const { retryAfter, ...response } = await send(url, target, headers, options)
     if (response.status !== 429 || retries === rateLimitRetriesMax) return response
-    const pauseMs = /^\d+$/.test(retryAfter ?? '') ? Number(retryAfter) * 1_000 : 250 * 2 ** retries
+    const hasRetryAfterSeconds = /^\d+$/.test(retryAfter ?? '')
+    const backoffMs = 250 * 2 ** retries
+    const pauseMs = hasRetryAfterSeconds ? Number(retryAfter) * 1_000 : backoffMs
     if (pauseMs > retryAfterMaxMs) return response
     // After an abort, the next attempt fails like any cancelled request.
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined)
@@ -132,7 +143,7 @@ async function send(
   url: string,
   { dispatcher }: HttpTarget,
   headers: Readonly<Record<string, string>>,
-  { signal, method = 'GET', body, timeoutMs, contentType, responseBytesMax, responseEncoding }: RequestOptions & RestService,
+  { signal, method = 'GET', body, timeoutMs, contentType, responseBytesMax, responseEncoding }: SendOptions,
 ): Promise<HttpResponse & { readonly retryAfter: string | undefined }> {
   const timeoutOrAbort = AbortSignal.any([
     AbortSignal.timeout(timeoutMs ?? requestTimeoutMs),

@@ -1,7 +1,6 @@
-// Fetches the schemas that records refer to from a schema registry, and caches them. A lookup is described by a `SchemaKey`, which is
-// usually the path of the request, such as `/schemas/ids/7?subject=orders-value`. The subject in it is named after the record's topic.
-// The functions `idIn`, `globalIdIn`, `subjectIn` and `toRequestPath` extract the parts of such a key, and `idKey` builds one.
-// If the id is not found under that subject, the registry's other contexts (separate namespaces of ids and subjects) are searched too.
+// Fetches the schemas that records refer to from a schema registry, and caches them. A lookup is described by a `SchemaKey`, which has
+// nothing to do with a record's key. It is a string with the path to request, such as `/schemas/ids/7?subject=orders-value`. The subject
+// in it, the *topic subject*, is derived from the name of the record's topic, and the schema need not be registered under it.
 import { z } from 'zod'
 import type { HttpAddress } from '../http/http-address.ts'
 import { isApicurio, registryClient, type RegistryClient } from './client.ts'
@@ -41,31 +40,38 @@ interface Registry {
 }
 
 /**
- * Apicurio has two kinds of id. Its content id is like Confluent's schema id, but its global id needs Apicurio's own API. Some records
- * don't say which of the two kinds they have. Their keys are marked, which `isEitherId` detects.
+ * Confluent's registry has one kind of schema id, but Apicurio has two. Its content id works like Confluent's id, whereas its global id
+ * can only be looked up with Apicurio's own API.
  */
 function readSchema(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
-  if (isEitherId(key)) return readAsBothIdKinds(registry, key)
+  // Some records don't say which of the two kinds they have.
+  const isIdAmbiguous = isEitherId(key)
+  if (isIdAmbiguous) return readAsBothIdKinds(registry, key)
   const globalId = globalIdIn(key)
   if (globalId !== undefined) return readByGlobalId(registry.client, globalId, subjectIn(key))
   return readInAnyContext(registry, key)
 }
 
 /**
- * Looks up the id both as a content id and as a global id. If that gives two schemas, the one under the topic's subject wins. If that does
- * not decide it, the likelier kind wins, which is the one that `key` was built for.
+ * Looks up an ambiguous id both as a content id and as a global id. If that gives two schemas, the one under the topic subject wins. If
+ * that does not decide it, the likelier kind wins.
  */
 function readAsBothIdKinds(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   const topicSubject = subjectIn(key)
+  // The key holds the id as its likelier kind, so only one of these two is defined.
   const globalId = globalIdIn(key)
+  const contentId = idIn(key)
   const likelierKind = globalId === undefined ? 'content-id' : 'global-id'
-  const id = globalId ?? idIn(key) ?? 0
+  const id = globalId ?? contentId ?? 0
   const readAs = (kind: 'content-id' | 'global-id') =>
     kind === 'global-id' ? readByGlobalId(registry.client, id, topicSubject) : readInAnyContext(registry, idKey(id, topicSubject))
   return readByEitherId(readAs, likelierKind, topicSubject)
 }
 
-/** Reads a schema together with its subject and version. Tries the key as it is, and then the other contexts. */
+/**
+ * Reads a schema together with its subject and version. A registry may have several contexts, which are separate namespaces of ids and
+ * subjects. The first request lets the topic subject select the context. If the id is not found there, the other contexts are searched.
+ */
 async function readInAnyContext({ client, reader, listContexts }: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   const readWithSubject = async (keyToTry: SchemaKey): Promise<RegisteredSchema> => {
     const schema = await reader.read(toRequestPath(keyToTry))

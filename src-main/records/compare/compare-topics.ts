@@ -1,9 +1,7 @@
 // Compares two topics, to find the records of the first that are missing, duplicated or out of order in the second.
-// A record in the first topic is called a *source*, and its counterpart in the second a *target*. The two are matched by their *link*:
-// their key, a field such as `value.orderId`, or their whole content. The links of the sources are hashed into a table, and those of the
-// targets are looked up in it. Then the sources and targets of each link are compared.
 // Example: the keys a, b, c in the first topic and a, a, c in the second → a is duplicated, and b is missing.
-// Reading a topic gives a `LinkReading`, which has the number of records and says whether any were absent or unreadable.
+// A record in the first topic (a source) and its counterpart in the second (a target) are matched by their *link*, which is their key, a
+// field such as `value.orderId`, or their whole content. Only a hash of each link is kept, in a table that has one entry per source.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Comparison } from '../../contract/views/comparison.ts'
 import { countOffsets } from '../search/record-selection.ts'
@@ -42,7 +40,10 @@ interface CompareContext {
 
 interface ComparisonRun {
   readonly topics: ResolvedTopics
-  /** Each side packs a record's partition and offset into one number, its *position*, and knows how far retention has deleted. */
+  /**
+   * What is known about each topic. `positions` packs a record's partition and offset into one number, its position. `deletedUntilMs` is
+   * the time up to which retention may have deleted the topic's records.
+   */
   readonly first: ComparisonSide
   readonly second: ComparisonSide
   /** The hash of the current record's link. One object is reused for all records. */
@@ -72,6 +73,7 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const { topics, first, second, selected, table, tally } = run
 
   // Step 1: put the links of the first topic into the table.
+  // The result of reading a topic, a `LinkReading`, has the number of records and says whether any were absent or unreadable.
   const firstReading = await indexFirstTopic(run, recordsMax)
 
   // Step 2: look up the links of the second topic. A target without a source is "extra", provided the table has the whole first topic.
@@ -89,7 +91,7 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const pairedCount = judgeLinks({ table, first: first.positions, second: second.positions, ...uncertainty, isSettled }, tally)
 
   // Step 4: build the result, and add hints if it is surprising.
-  // `selected` includes the reading of the selected records.
+  // The totals cover only the selected records. If there is a selection, it was read separately, and is itself a `LinkReading`.
   const selectionReading: LinkReading = selected ?? firstReading
   const result = await buildResult(run, request, { selectionReading, secondReading, pairedCount, countsExtra })
   // For a compacted second topic, `findHints` compares the latest value of each key. That requires all of the first topic to be readable.
@@ -122,12 +124,13 @@ function indexFirstTopic(run: ComparisonRun, recordsMax: number): Promise<LinkRe
   const { topics, first, second, hash, read, selected, table } = run
   return read(topics.first, (partition, { offset, timestampMs }) => {
     const position = first.positions.toPosition(partition, offset)
-    // A record this old cannot be verified, because retention may have deleted its counterpart.
+    // Retention may have deleted the counterpart of a record this old. Step 3 needs the last such record of each partition.
     if (timestampMs <= second.deletedUntilMs) first.lastUnverifiablePositions[partition] = position
     // An unselected record is still needed if, for example, it has the same link as a selected one.
     const isNeeded = selected === undefined || selected.isLinkNeeded(hash)
     if (!isNeeded) return
     const isSelected = selected === undefined || selected.has(position)
+    // `read` has set `hash` to this record's link.
     const isAdded = table.add(hash, position, timestampMs, isSelected)
     if (!isAdded) throw tooManyRecords(recordsMax)
   })
@@ -141,6 +144,7 @@ async function matchSecondTopic(
   let hasAnyMatch = false
   const reading = await read(topics.second, (partition, { offset, timestampMs }, lacksSchema) => {
     const position = second.positions.toPosition(partition, offset)
+    // Retention may have deleted the source of a record this old.
     if (timestampMs <= first.deletedUntilMs) second.lastUnverifiablePositions[partition] = position
     const hasSource = table.assign(hash, position, timestampMs)
     hasAnyMatch ||= hasSource

@@ -1,11 +1,10 @@
-// Classifies the records of two compared topics as missing, duplicated, out of order, in flight or unverified.
-// *Sources* are the records of the first topic, and *targets* those of the second. They are matched by a *link*: a value, such as the key,
-// that a record and its copy have in common. The sources in the range that the user has chosen are *selected*. Only those are reported.
+// Classifies the records of two compared topics as missing, duplicated, out of order, in flight or unverified. The records of the first
+// topic are the *sources*, and their copies in the second are the *targets*. A *link* is what the two have in common, such as the key.
 // Example: sources a, b, c, d and targets a, c → b is missing, because the later c has arrived, while d may still be in flight.
 //
-// The input is a table with one *entry* per source, numbered from 1. Entries with the same link form a *chain*, which begins at its *head*.
-// The nth target with a link is stored in the nth entry of that link's chain, although it may be the copy of another source in the chain.
-// A record's partition and offset are stored as one number, its *position*. Within a partition, a later record has a higher position.
+// The input is a table with one entry per source, numbered from 1. The nth target with a link is stored in the entry of the nth source with
+// that link. That is only a guess: if two sources have the key a and one target has arrived, it could be the copy of either.
+// Sources and targets are stored as positions. A position is a partition and an offset in one number, which grows with the offset.
 import { entryFlags } from './link-table.ts'
 import { noPosition } from './position-encoder.ts'
 import type { ComparisonTally } from './comparison-tally.ts'
@@ -18,7 +17,10 @@ export interface LinkEvidence extends MatchedRecords {
   readonly isSettled: boolean
 }
 
-/** Counts the differences in `tally`. Returns the number of selected records whose counterpart is certain. */
+/**
+ * Counts the differences in `tally`, but only for the *selected* sources: those in the range that the user has chosen. Returns the number
+ * of selected sources whose target is certain.
+ */
 export function judgeLinks(evidence: LinkEvidence, tally: ComparisonTally): number {
   // 1. Find the sources whose target is known.
   const pairedCount = markPairs(evidence)
@@ -37,6 +39,7 @@ export function judgeLinks(evidence: LinkEvidence, tally: ComparisonTally): numb
 function markPairs(evidence: LinkEvidence): number {
   const { table } = evidence
   let pairedCount = 0
+  // The entries with the same link form a chain, whose first entry is flagged as its head. So this visits each link once.
   for (let head = 1; head <= table.count; head += 1) {
     if (!table.has(head, entryFlags.head)) continue
     const link = summarizeLink(evidence, head)
@@ -102,6 +105,7 @@ type ArrivalsByPartition = readonly (PartitionArrivals | undefined)[]
 function judgeOrder(evidence: LinkEvidence, tally: ComparisonTally): ArrivalsByPartition {
   const { table, first: sourceEncoder, second: targetEncoder } = evidence
   const arrivals: PartitionArrivals[] = []
+  // Going backwards, all later sources of a partition have been seen by the time that a source is checked.
   for (let entry = table.count; entry > 0; entry -= 1) {
     const sourcePosition = table.sourcePositions[entry]!
     const targetPosition = table.targetPositions[entry]!

@@ -1,7 +1,7 @@
-// Imports the lag history in format 1, which releases up to 0.3.0 wrote: one file of JSON lines per day.
-// A *poll* is one round of sampling all groups. It wrote one line per group, all with the same time. A *zero* is a sample without lag.
-// Format 1 skipped zeros: of a group's consecutive zeros, it stored only the first of each day. `linkSample` restores how long they lasted,
-// and links each sample to the one before it, as the current format requires.
+// Imports the lag history in format 1, which releases up to 0.3.0 wrote: one file of JSON lines per day. Each poll of the cluster wrote one
+// line per group, all with the same time. A group that stayed at zero lag got no further lines that day.
+// The current format differs in two ways, and `linkSample` takes care of both. Each sample has the time of the one before it. And a period
+// of zero lag ends with a sample of its own: zero lag at 9:00 and a lag of 7 at 10:00 need another zero just before 10:00.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Lag, isCaughtUp, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
@@ -29,7 +29,9 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
   }
   const segment = new MemorySegment()
   const pollTimesMs = [...new Set(lines.flatMap(line => (isPollLine(line) ? line.atMs : [])))]
+  // An interval of more than `gapMs` after a sample with lag means that sampling was interrupted.
   const importer = new DayImporter(segment, { endMs, gapMs: estimateGapMs(pollTimesMs) })
+  // If a group ends the day at zero lag, only the next day's first poll shows how long that lasted.
   const nextDay = toDay(formatHour(endMs))
   const firstPollOfNextDay = await readFirstPoll(folder, nextDay, pause)
   for (const line of [...lines, ...firstPollOfNextDay]) {
@@ -41,8 +43,8 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
 }
 
 /**
- * Returns the lines of a day's first poll, which show how long the last zeros of the day before lasted. Returns no lines unless the app was
- * running through midnight: the file must exist, and must not begin with a start of the app.
+ * Returns the lines of a day's first poll. Returns no lines unless the app was running through midnight: the file must exist, and must not
+ * begin with a start of the app.
  */
 async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<LegacyLine[]> {
   const samples: PollLine[] = []
@@ -83,6 +85,7 @@ class DayImporter {
   readonly #partitionLists = new Map<string, EncodedPartitionList>()
   /** The last sample of each group, and of the cluster's total, since the app was last started. */
   readonly #latestSamples = new Map<string | null, StoredSample>()
+  /** Once the app has restarted, a group's first sample follows a gap. Before that, it may continue from the previous day. */
   #hasRestarted = false
   /** The poll whose lines are being read. */
   #poll: OpenPoll | undefined

@@ -1,10 +1,9 @@
 // Decodes the parts of a record (its key, its value and each header) for masking, which replaces private data with pseudonyms.
-// The fields of a topic form a tree of `FieldNode`s, and the tree has a visitor. Walking a part means decoding it, passing the value of
-// each field to that visitor, and returning the part with the visitor's replacements.
-// A topic is walked twice. The first pass, the survey, only builds the tree, and its visitor replaces nothing. The second pass masks.
+// To *walk* a part means to decode it, to pass the value of each field to a visitor, and to return the part with the visitor's
+// replacements. The visitor belongs to the tree of the topic's fields, in which a `FieldNode` stands for a path such as `value.email`.
 //
-// A decoder that has a schema can tell a part's `layout`: its format, its type, and the `start` of its data after the schema id.
-// A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same length.
+// A topic is walked twice, by the same code. In the first pass, the visitor replaces nothing, and the walk only builds the tree. In the
+// second pass, the visitor masks. So the `mask…` functions that are called here change nothing during the first pass.
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
 import { newDecoding, type Decoding, type DecodingChoice, type SchemaSources } from '../../formats/decoders/decoding.ts'
@@ -26,6 +25,7 @@ import { orUnmaskable, Unmaskable } from './unmaskable.ts'
 
 export type RecordParts = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
 
+/** A record in the first pass, which is called the survey. */
 export interface SurveyedRecord extends RecordParts {
   readonly partition: number
   readonly offset: number
@@ -41,9 +41,9 @@ export class TopicParts {
   readonly #decodingChoice: DecodingChoice
   /** The schemas whose fields have been added to the tree, each with the node under which they were added. */
   readonly #declaredSchemas = new WeakMap<object, FieldNode>()
-  /** Keys of this size are integers, even if they look like text by chance. */
+  /** Keys of this size are integers, even if they look like text by chance. `learnKeys` sets it. */
   #integerKeyBytes: number | undefined
-  /** Recognizes the values that are floats or shorts. Undefined if the topic has none. */
+  /** Recognizes the values that are floats or shorts. Undefined if `learnValues` has found none. */
   #shortOrFloatDecoder: Decoder | undefined
   #hasLearnedValues = false
   readonly #placeholders: PartPlaceholders
@@ -136,7 +136,10 @@ export class TopicParts {
     })
   }
 
-  /** Creates the replacement of a key or value that cannot be masked. Undefined for a key without a schema, which the caller replaces. */
+  /**
+   * Creates filler of the same length, to replace a key or value whose walk has thrown Unmaskable. Returns undefined for a key without a
+   * schema, which the caller replaces.
+   */
   createPlaceholder(part: 'key' | 'value', record: RecordParts): Uint8Array | undefined {
     return this.#placeholders.create(part, toBuffer(record[part] as Uint8Array), record)
   }
@@ -144,6 +147,7 @@ export class TopicParts {
   /** Masks a key or value with its schema if one is found, and otherwise by what its bytes look like. */
   #maskPart(part: 'key' | 'value', bytes: Buffer, record: RecordParts, node: FieldNode): Uint8Array {
     for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record)) {
+      // The layout has the format, the schema's type, and the position at which the data starts after the schema id.
       const layout = decoder.layout?.(bytes)
       if (layout === undefined) continue
       this.#declareFields(layout, node)
@@ -182,10 +186,7 @@ function shiftTimes(times: Uint8Array, shiftDays: number): Buffer {
   return shifted
 }
 
-/**
- * Applies `mask` to a part. A part that cannot be decoded is returned unchanged, provided that nothing in it needs masking. Otherwise,
- * this throws Unmaskable, with a message that starts with `label`.
- */
+/** Applies `mask` to a part, and handles a part that it cannot decode. `label` names the part in the message of an error. */
 function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes: Buffer) => Uint8Array): Uint8Array {
   if (part.length === 0) return part
   try {
@@ -197,10 +198,15 @@ function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes
     if (!(error instanceof Unmaskable || error instanceof DecodeError)) throw error
     // The message of a DecodeError is not used, because it may quote private data from the record.
     const reason = error instanceof Unmaskable ? error.message : 'does not match its schema'
-    if (node.mayNeedMasking) throw new Unmaskable(`${label} ${reason}`)
-    // The visitor may still reject the unchanged bytes, for example because they contain a masked value.
-    const rejection = orUnmaskable(() => node.tree.visitor.visitOpaque(node, part))
-    if (rejection instanceof Unmaskable) throw new Unmaskable(`${label} ${rejection.message}`)
-    return part
+    return keepUndecodablePart(label, part, node, reason)
   }
+}
+
+/** Returns the part unchanged, provided that nothing in it needs masking. Otherwise throws Unmaskable. */
+function keepUndecodablePart(label: string, part: Uint8Array, node: FieldNode, reason: string): Uint8Array {
+  if (node.mayNeedMasking) throw new Unmaskable(`${label} ${reason}`)
+  // The visitor may still reject the unchanged bytes, for example because they contain a masked value.
+  const rejection = orUnmaskable(() => node.tree.visitor.visitOpaque(node, part))
+  if (rejection instanceof Unmaskable) throw new Unmaskable(`${label} ${rejection.message}`)
+  return part
 }

@@ -16,30 +16,39 @@ const configValuePattern = /^\{\s*"(?:properties|tasks|state|state\.v2|key|algor
 /** Captures the name of an Avro field (`"name": "token"`) or a Protobuf field (`string token =`). */
 const fieldNamePattern = /"name"\s*:\s*"(\w+)"|\b(?:string|bytes) (\w+) *=/g
 
-/** Leaves out the topics in which Kafka Connect stores its connectors' passwords. They can have any name, but only one partition. */
+/** Leaves out the topics in which Kafka Connect stores its connectors' passwords. */
 export async function withoutConnectConfigs(
   { client, signal, note }: SliceContext,
   topics: readonly string[],
 ): Promise<string[]> {
-  const decodeStart = (bytes: Uint8Array | null) => Buffer.from(bytes?.subarray(0, 100) ?? []).toString()
   const keptTopics: string[] = []
   for (const name of topics) {
-    const { partitions } = await client.topic(name, { signal })
-    const { taken: samples = [] } =
-      partitions.length === 1 ? await sampleNewestByPartition(client, name, { count: 20, signal }) : {}
-    const isConfig = samples.some(
-      ({ record }) => configKeyPattern.test(decodeStart(record.key)) && configValuePattern.test(decodeStart(record.value)),
-    )
-    if (isConfig)
+    if (await isConnectConfigTopic(client, name, signal))
       note(`${name} is left out, because Kafka Connect stores the passwords of connectors in it. Name it to include it.`)
     else keptTopics.push(name)
   }
   return keptTopics
 }
 
+/** The config topic can have any name, so it is recognized by its single partition, and by what its newest records look like. */
+async function isConnectConfigTopic(
+  client: SliceContext['client'],
+  topic: string,
+  signal: SliceContext['signal'],
+): Promise<boolean> {
+  const { partitions } = await client.topic(topic, { signal })
+  if (partitions.length !== 1) return false
+  const { taken: samples } = await sampleNewestByPartition(client, topic, { count: 20, signal })
+  const decodeStart = (bytes: Uint8Array | null) => Buffer.from(bytes?.subarray(0, 100) ?? []).toString()
+  return samples.some(
+    ({ record }) => configKeyPattern.test(decodeStart(record.key)) && configValuePattern.test(decodeStart(record.value)),
+  )
+}
+
 /** Looks for passwords and tokens in the records of an unmasked slice. It remembers the first location in each topic, never the value. */
 export class SecretFinder {
   readonly #compression: Compression
+  /** By topic: where its first secret is, such as `partition 0 at offset 7`. */
   readonly #locations = new Map<string, string>()
   readonly #candidateSearch = new CandidateSearch()
   #runningSearch = Promise.resolve()
@@ -48,12 +57,12 @@ export class SecretFinder {
     this.#compression = compression
   }
 
-  /** Starts to search these batches, after the previous search. It doesn't await the result, so the caller can write them meanwhile. */
+  /** Waits for the previous search, and starts one for these batches. It doesn't await that, so the caller can write them meanwhile. */
   async see(taken: TakenBatches): Promise<void> {
     await this.#runningSearch
     if (this.#locations.has(taken.topic)) return
     this.#runningSearch = this.#findFirstSecret(taken)
-    // The rejection is handled when the promise is awaited later.
+    // This only prevents an unhandled rejection. The next call of `see` or `describe` throws the error.
     this.#runningSearch.catch(() => undefined)
   }
 
@@ -76,40 +85,59 @@ export class SecretFinder {
     return [...inRecords, ...inSchemas]
   }
 
+  /** For speed, this searches the raw bytes of whole batches. Their records are only parsed to tell which one has the secret. */
   async #findFirstSecret({ topic, partition, batches }: TakenBatches): Promise<void> {
-    // A block is the uncompressed records of one batch.
-    const blocks = batches.flatMap(batch =>
-      countDataRecords(batch) === 0 ? [] : (unlessCorrupt(() => this.#decompress(batch)) ?? []),
-    )
-    // The search concatenates the blocks in its `bytes`. For each block, it returns where the block ends and where a secret may start.
+    const blocks = batches.flatMap(batch => this.#tryDecompress(batch) ?? [])
+    // This quick search copies all blocks into one buffer. For each block, it returns where the block ends in that buffer, and the
+    // positions at which a secret may start (`candidates`). `hasSecretAt` then checks those thoroughly.
     const { ends, candidates } = await this.#candidateSearch.search(blocks.map(it => it.bytes))
-    const { bytes } = this.#candidateSearch
+    const { bytes: buffer } = this.#candidateSearch
     for (const [index, { baseOffset, recordCount }] of blocks.entries()) {
-      const start = ends[index - 1] ?? 0
-      const end = ends[index] as number
-      const position = candidates[index]?.find(it => hasSecretAt(bytes.subarray(start, end), it - start))
-      if (position === undefined) continue
-      // Find the record that contains the position.
-      const cursor = new RecordCursor(bytes, start, end, recordCount)
-      while (unlessCorrupt(() => cursor.next()) === true)
-        if (cursor.end > position) {
-          this.#locations.set(topic, `partition ${partition} at offset ${baseOffset + cursor.offsetDelta}`)
-          return
-        }
+      const blockStart = ends[index - 1] ?? 0
+      const blockEnd = ends[index] as number
+      const secretPosition = candidates[index]?.find(it => hasSecretAt(buffer.subarray(blockStart, blockEnd), it - blockStart))
+      if (secretPosition === undefined) continue
+      const offsetDelta = findOffsetDeltaAt(new RecordCursor(buffer, blockStart, blockEnd, recordCount), secretPosition)
+      if (offsetDelta === undefined) continue
+      this.#locations.set(topic, `partition ${partition} at offset ${baseOffset + offsetDelta}`)
+      return
     }
   }
 
-  #decompress(batch: Uint8Array) {
-    // Before the first record is read, the cursor's `end` is where the records start.
-    const { bytes, end: recordsStart, recordCount } = openRecords(batch, 0, this.#compression)
-    return { bytes: bytes.subarray(recordsStart), recordCount, baseOffset: batchBaseOffset(batch, 0) }
+  /** Returns undefined for a batch that has no data records, or is corrupt. */
+  #tryDecompress(batch: Uint8Array): RecordBlock | undefined {
+    if (countDataRecords(batch) === 0) return undefined
+    return unlessCorrupt(() => {
+      // Before the first record is read, the cursor's `end` is where the records start.
+      const { bytes, end: recordsStart, recordCount } = openRecords(batch, 0, this.#compression)
+      return { bytes: bytes.subarray(recordsStart), recordCount, baseOffset: batchBaseOffset(batch, 0) }
+    })
   }
 }
 
-/** Checks the text at a candidate position. For a PEM key, it also includes the `-----BEGIN` before the match. */
+/** The uncompressed records of one batch. */
+interface RecordBlock {
+  readonly bytes: Uint8Array
+  readonly recordCount: number
+  readonly baseOffset: number
+}
+
+/** Returns the offset delta of the record that contains a byte position. Undefined if the records are corrupt before it. */
+function findOffsetDeltaAt(cursor: RecordCursor, position: number): number | undefined {
+  while (unlessCorrupt(() => cursor.next()) === true) if (cursor.end > position) return cursor.offsetDelta
+  return undefined
+}
+
+/** The candidate for a PEM key starts at these words, so the check has to go back far enough to include the `-----BEGIN`. */
+const privateKeyWords = 'PRIVATE KEY'
+const bytesBeforePrivateKey = 30
+/** How much text is checked from a candidate position on. */
+const checkedBytes = 320
+
 function hasSecretAt(block: Buffer, position: number): boolean {
-  const isPrivateKey = block.toString('latin1', position, position + 11) === 'PRIVATE KEY'
-  const text = block.toString('latin1', isPrivateKey ? Math.max(0, position - 30) : position, position + 320)
+  const isPrivateKey = block.toString('latin1', position, position + privateKeyWords.length) === privateKeyWords
+  const textStart = isPrivateKey ? Math.max(0, position - bytesBeforePrivateKey) : position
+  const text = block.toString('latin1', textStart, position + checkedBytes)
   // Backslashes are removed so that JSON inside a JSON string is recognized too.
   return secretsInside(text.replaceAll('\\', '')).length > 0
 }

@@ -1,11 +1,6 @@
-// Takes a slice: the selected records of some topics, with their configs, their schemas and the offsets of their groups.
-// `writeSlice` chooses where the slice is written, `takeSlice` finishes or abandons it, and `readSlice` does the work.
-// `readSlice` has these steps, while a *meter* reports the progress and measures the rate:
-// 1. It plans the offset ranges to read.
-// 2. If private data is to be masked, it makes a first pass over the records, the *survey*, so that the masking code can inspect them.
-// 3. It reads each topic into a writer. That creates either a single file, the *bundle*, or a staging folder for the local cluster.
-// 4. It fetches the schemas that the records use, and builds the table of contents.
-// *Notes* are warnings for the user, such as "No record of orders was taken." They don't make the slice fail.
+// Takes a slice of a cluster: the selected records of some topics, with their configs, their schemas and the offsets of their groups.
+// `writeSlice` chooses where the slice is written. It calls `takeSlice`, which finishes the output, or discards it after a failure.
+// That in turn calls `readSlice`, which reads from the source cluster step by step.
 import { existsSync, statSync } from 'node:fs'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { cancelled, reasonOf, toFailure, refused } from '../../base/failures.ts'
@@ -37,7 +32,7 @@ export interface SliceMask extends MaskReporting {
   batch(topic: string, partition: number, batch: Uint8Array): Promise<Uint8Array>
 }
 
-/** What the masking code gets for the survey: the names of the topics, and a way to read their selected records. */
+/** Lets the masking code inspect the selected records before any is written. This first pass over them is called the survey. */
 export interface SliceScan {
   readonly topics: readonly string[]
   read(topic: string, onBatches: (taken: TakenBatches) => Promise<void>): Promise<void>
@@ -54,10 +49,11 @@ export interface TakeOptions extends MeterOptions {
 export interface TakenSlice {
   /** The table of contents for the user. The one stored in the slice may be shared, so it reveals less about what was masked. */
   readonly contents: SliceContents
+  /** Warnings for the user, such as "No record of orders was taken." They don't make the slice fail. */
   readonly notes: readonly string[]
 }
 
-/** Either the path of a bundle, or a folder. */
+/** A slice is written either to a single file (a bundle), or to a staging folder from which the local cluster imports it. */
 type SliceFiles = { readonly path: string; readonly overwrite: boolean } | { readonly stagingFolder: string }
 
 /** Writes a slice to a bundle or a staging folder. Resolves with the final progress, which includes the report. */
@@ -117,6 +113,7 @@ export async function takeSlice(
 
 const defaultTimeoutMs = 30_000
 
+/** Passes the records to `writer`, and returns the two tables of contents: one for the user, and one to store in the slice. */
 async function readSlice(
   request: SliceRequest,
   context: SliceContext,
@@ -124,8 +121,11 @@ async function readSlice(
   options: TakeOptions,
 ): Promise<TablesOfContents> {
   const { clock } = context.client.env
+  // The meter reports the progress to the user, and measures the rate.
   const meter = new SliceMeter(context.client.env, options)
   const takenAtMs = clock.nowMs()
+
+  // Step 1: plan the topics and the offset ranges to read.
   const takesAllTopics = request.topics === null
   const resolvedNames = await resolveSliceTopics(context, request.topics)
   // The config topic of Kafka Connect has the passwords of connectors, so it is only taken if the user names it.
@@ -135,16 +135,17 @@ async function readSlice(
   const settings = await readTopicSettings(context, topicNames)
   const plannedTopics = await planTopics(context, topicNames, request)
 
+  // Step 2: set up masking, if the user has requested it. That may read all planned records once.
   const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? defaultTimeoutMs }
   const mask = await options.maskFor?.(createMaskingScan(reader, plannedTopics))
   const schemas = await createSchemaCollector(context, takesAllTopics)
 
-  // Without a filter, the meter uses the number of offsets as its estimate of the number of records.
+  // Step 3: read and write the records. Without a filter, the meter uses the number of offsets as its estimate of the number of records.
   const isUnfiltered = (request.filter ?? null) === null
   meter.beginReading(offsetsIn(plannedTopics.flatMap(it => it.ranges)), isUnfiltered)
   const { topics, damagedRecords } = await writeTopics({ ...reader, writer, mask, schemas, secrets }, plannedTopics, settings)
 
-  // "Describing" is the meter's name for the last step.
+  // Step 4: describe the slice, including the schemas that its records use.
   meter.beginDescribing()
   const usedSchemas = await schemas.fetch()
   // Only an unmasked slice is scanned for secrets.

@@ -1,17 +1,21 @@
-// Applies connection limits, such as `max.connections`, to the connections of one listener. A connection within the limits is admitted
-// at once. Any other is *held*: its requests are read but not handled. Brokers are exempt from the limits, and only the client id in a
-// request shows whether a connection comes from a broker. So a held connection is admitted as soon as it sends a broker's request.
+// Applies connection limits, such as `max.connections`, to the connections of one listener. Each new connection gets a verdict:
+// - `welcome`: it is within the limits, and is admitted at once.
+// - `delayed`: connections are being created too fast. It is admitted after the verdict's time, `forMs`.
+// - `turned-away`: its IP address has exceeded its connection rate quota. It is closed, but only after `forMs`, so that the client cannot
+//   reconnect in a tight loop.
+// - `refused`: too many connections are open. It is closed at its first request, or after `forMs` if it sends none.
 //
-// For other connections, the limits give one of these verdicts:
-// - `welcome`: it is admitted at once.
-// - `delayed`: it is admitted when its hold time ends.
-// - `turned-away`: it is closed when its hold time ends.
-// - `refused`: it is closed at its first request, or when its hold time ends.
+// Until it is admitted or closed, a connection is *held*: its requests are read, but not handled. Not even a refused one is closed at once,
+// because brokers are exempt from the limits, and only the client id in a request shows whether a connection comes from a broker.
+// Whatever its verdict, a held connection is admitted as soon as it sends a broker's request.
 import type { CancelTimer, Timers } from '../../../kafka/env/clock.ts'
 import type { ConnectionLimits, ConnectionVerdict } from '../../server/quotas/connection-limits.ts'
 import type { InboundConnection } from '../../../kafka/wire/inbound-connection.ts'
 
-/** `letPast` exempts a broker's connection from the limits and returns the broker's id. `wentPast` reports that it has closed. */
+/**
+ * `opened` and `closed` count the admitted connections. If a request comes from a broker, `letPast` grants its connection one of that
+ * broker's limited number of exemptions, and returns the broker's id. `wentPast` gives the exemption back.
+ */
 export type AdmissionLimits = Pick<ConnectionLimits, 'verdict' | 'opened' | 'closed' | 'letPast' | 'wentPast'>
 
 type HoldVerdict = Exclude<ConnectionVerdict, { kind: 'welcome' }>

@@ -1,7 +1,7 @@
 // Decides how the transaction coordinator ends a transaction. EndTxn moves it to PrepareCommit or PrepareAbort, markers are then sent to
-// its partitions, and it moves on to CompleteCommit or CompleteAbort. The functions change nothing themselves. They return a *decision*:
-// the records to write (`facts`), and the replies to send. A `ticket` identifies the request that a reply belongs to.
-// With transaction version 2 (KIP-890), every EndTxn bumps the epoch. When the epochs run out, the producer *rolls over* to a new id.
+// its partitions, and it moves on to CompleteCommit or CompleteAbort. The functions change nothing themselves. They return the records
+// to write and the replies to send. In a command, `committed` is false for an abort, and `ticket` identifies the waiting request.
+// With transaction version 2 (KIP-890), every EndTxn bumps the epoch. After `epochMax`, the producer rolls over to a new id with epoch 0.
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { answer as replyOnly, noChange, replyTo } from '../runtime/machine.ts'
@@ -67,33 +67,33 @@ function judgeBeforeVersion2(transaction: Transaction, { producerId, producerEpo
 /** TXN-24: with version 2, a request with the stored epoch is new. One with the epoch before that is a retry of the last EndTxn. */
 function judgeWithVersion2(transaction: Transaction, command: EndCommand): Verdict {
   const { producerId, producerEpoch, committed } = command
-  const isRolledOver =
+  // The last EndTxn has rolled the producer over to a new id, and this request still has the old one.
+  const isRetryAfterRollover =
     transaction.previousProducerId === producerId && producerEpoch === epochMax && transaction.producerEpoch === 0
-  const isRetry = isRolledOver || (transaction.producerId === producerId && transaction.producerEpoch === producerEpoch + 1)
+  const isRetryAfterBump = transaction.producerId === producerId && transaction.producerEpoch === producerEpoch + 1
+  const isRetry = isRetryAfterRollover || isRetryAfterBump
   const isCurrent = transaction.producerEpoch === producerEpoch
-  const isUnknownProducer = transaction.producerId !== producerId && !isRolledOver
+  const isUnknownProducer = transaction.producerId !== producerId && !isRetryAfterRollover
+  // During a rollover, the client gets its new id in the Prepare state, before that id replaces the stored one.
   if (isUnknownProducer && !isPrepared(transaction)) return 'INVALID_PRODUCER_ID_MAPPING'
   switch (transaction.status) {
     case 'Ongoing':
       return isCurrent ? 'prepare' : 'PRODUCER_FENCED'
     case 'Empty':
-      if (!isCurrent) return 'PRODUCER_FENCED'
-      return committed ? 'INVALID_TXN_STATE' : 'prepare without partitions'
+      return judgeWithoutTransaction(command, isCurrent)
     case 'PrepareCommit':
     case 'PrepareAbort':
     case 'PrepareEpochFence':
       // The epoch and producer id are not checked, because the request may already be for the next transaction, with their new values.
       return 'CONCURRENT_TRANSACTIONS'
     case 'CompleteCommit':
-      if (isRetry) return committed ? 'NONE' : 'INVALID_TXN_STATE'
-      if (!isCurrent) return 'PRODUCER_FENCED'
-      return committed ? 'INVALID_TXN_STATE' : 'prepare without partitions'
+      if (!isRetry) return judgeWithoutTransaction(command, isCurrent)
+      return committed ? 'NONE' : 'INVALID_TXN_STATE'
     case 'CompleteAbort':
-      if (isRetry && committed) return 'INVALID_TXN_STATE'
+      if (!isRetry) return judgeWithoutTransaction(command, isCurrent)
+      if (committed) return 'INVALID_TXN_STATE'
       // If the coordinator's own abort has used up the last epoch, another abort gives the client a new producer id (TXN-04).
-      if (isRetry) return isEpochSpent(transaction) ? 'prepare without partitions' : 'NONE'
-      if (!isCurrent) return 'PRODUCER_FENCED'
-      return committed ? 'INVALID_TXN_STATE' : 'prepare without partitions'
+      return isEpochSpent(transaction) ? 'prepare without partitions' : 'NONE'
     case 'Dead':
       return 'INVALID_TXN_STATE'
     default:
@@ -101,6 +101,13 @@ function judgeWithVersion2(transaction: Transaction, command: EndCommand): Verdi
   }
 }
 
+/** With version 2, the current producer may abort although no transaction is ongoing, but it has nothing to commit. */
+function judgeWithoutTransaction({ committed }: EndCommand, hasCurrentEpoch: boolean): Verdict {
+  if (!hasCurrentEpoch) return 'PRODUCER_FENCED'
+  return committed ? 'INVALID_TXN_STATE' : 'prepare without partitions'
+}
+
+/** Moves to PrepareCommit or PrepareAbort, and tells the client the producer id and epoch with which it continues. */
 function prepare(transaction: Transaction, command: EndCommand, nowMs: number, hasPartitions: boolean): TransactionDecision {
   const bumpsEpoch = command.clientVersion >= 2
   const rollsOver = bumpsEpoch && isEpochExhausted(transaction)
@@ -108,6 +115,8 @@ function prepare(transaction: Transaction, command: EndCommand, nowMs: number, h
     // The caller allocates a producer id, and repeats the command with it.
     return replyOnly(command.ticket, { ...refusedEnd('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })
   }
+  // `previousEpoch` is the epoch that the client may still have. A client's epoch is never above `epochMax`.
+  const bumpedEpochs = { producerEpoch: epochAfter(transaction), previousEpoch: Math.min(transaction.producerEpoch, epochMax) }
   const prepared = transition(transaction, {
     status: command.committed ? 'PrepareCommit' : 'PrepareAbort',
     partitions: hasPartitions ? transaction.partitions : noPartitions,
@@ -115,9 +124,7 @@ function prepare(transaction: Transaction, command: EndCommand, nowMs: number, h
     lastUpdateMs: nowMs,
     clientVersion: command.clientVersion,
     nextProducerId: rollsOver ? (command.freshProducerId ?? noProducerId) : noProducerId,
-    ...(bumpsEpoch
-      ? { producerEpoch: epochAfter(transaction), previousEpoch: Math.min(transaction.producerEpoch, epochMax) }
-      : {}),
+    ...(bumpsEpoch ? bumpedEpochs : {}),
   })
   const { producerId, producerEpoch, nextProducerId } = prepared
   const reply: EndReply = rollsOver
@@ -141,6 +148,7 @@ export function prepareFencedAbort(transaction: Transaction, nowMs: number, prev
   )
 }
 
+/** `facts` are the records to write to the transaction log. */
 const storeAndSendMarkers = (transaction: Transaction): TransactionDecision => ({
   facts: [{ transactionalId: transaction.transactionalId, transaction }],
   replies: [],

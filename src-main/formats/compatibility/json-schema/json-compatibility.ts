@@ -1,6 +1,5 @@
-// Checks whether one JSON schema, the reader, accepts every value that another one, the writer, allows. In the messages, the reader is
-// "now" and the writer is "before". Each node of a schema is first reduced to a `SchemaShape`: it allows everything or nothing,
-// combines other nodes (all of them, or any of them), or is `simple`, with only keywords of its own. Then the shapes are compared.
+// Checks whether one JSON schema, the reader, accepts every value that another one, the writer, allows. The messages for the user speak
+// of the reader as "now", and of the writer as "before".
 import { isDeepStrictEqual } from 'node:util'
 import type { Problem } from '../problem.ts'
 import { findLimitProblems } from './limit-compatibility.ts'
@@ -50,29 +49,48 @@ class Comparison {
     return problems
   }
 
+  /**
+   * Reduces both nodes to a shape, and compares those. A shape allows `everything` or `nothing`, demands `all` of its parts (allOf) or
+   * `any` of them (anyOf, oneOf), or is `simple`: it has only keywords of its own. Combinations are taken apart until both are simple.
+   */
   #compareShapes(readerNode: JsonNode, writerNode: JsonNode, path: string): readonly Problem[] {
     const reader = this.#readerShapes.get(readerNode)
     const writer = this.#writerShapes.get(writerNode)
     if (reader.kind === 'everything' || writer.kind === 'nothing') return []
     if (reader.kind === 'nothing') return [{ rule: 'TYPE_NARROWED', path, text: 'nothing is allowed here any more' }]
+
+    // First come the two combinations in which every part must be compatible.
     if (reader.kind === 'all') return reader.parts.flatMap(part => this.findProblems(part, writerNode, path))
-    if (writer.kind === 'any') return this.#compareChoices(readerNode, writer.parts, path)
-    // A value of an `all` satisfies each of its parts, so it is enough that the reader accepts one part.
+    if (writer.kind === 'any') return this.#compareWriterChoices(readerNode, writer.parts, path)
+
+    // In the other two, one compatible part is enough. For example, a value of the writer's `all` satisfies each of its parts.
     if (writer.kind === 'all' && writer.parts.some(part => this.#accepts(readerNode, part, path))) return []
-    if (reader.kind === 'any' && reader.parts.some(part => this.#accepts(part, writerNode, path))) return []
-    if (reader.kind === 'any')
-      return [{ rule: 'COMBINED_TYPE_SUBSCHEMAS_CHANGED', path, text: 'none of the choices allows all that was allowed before' }]
-    if (writer.kind === 'everything') return [{ rule: 'TYPE_NARROWED', path, text: 'everything was allowed here before' }]
-    if (writer.kind === 'simple') return this.#compareSimple(reader, writer, path)
-    // The writer is an `all`, and the reader accepts none of its parts, so the problems of the first one are reported.
-    return this.findProblems(readerNode, writer.parts[0] ?? true, path)
+    if (reader.kind === 'any') return this.#compareReaderChoices(reader.parts, writerNode, path)
+
+    // From here on, the reader is simple.
+    switch (writer.kind) {
+      case 'everything':
+        return [{ rule: 'TYPE_NARROWED', path, text: 'everything was allowed here before' }]
+      case 'simple':
+        return this.#compareSimple(reader, writer, path)
+      case 'all':
+        // The reader accepts none of the parts, so the problems of the first one are reported.
+        return this.findProblems(readerNode, writer.parts[0] ?? true, path)
+    }
   }
 
   #accepts(reader: JsonNode, writer: JsonNode, path: string): boolean {
     return this.findProblems(reader, writer, path).length === 0
   }
 
-  #compareChoices(reader: JsonNode, choices: readonly JsonNode[], path: string): readonly Problem[] {
+  /** One of the reader's choices must accept everything that the writer allows. */
+  #compareReaderChoices(choices: readonly JsonNode[], writer: JsonNode, path: string): readonly Problem[] {
+    if (choices.some(choice => this.#accepts(choice, writer, path))) return []
+    return [{ rule: 'COMBINED_TYPE_SUBSCHEMAS_CHANGED', path, text: 'none of the choices allows all that was allowed before' }]
+  }
+
+  /** The reader must accept each of the writer's choices. */
+  #compareWriterChoices(reader: JsonNode, choices: readonly JsonNode[], path: string): readonly Problem[] {
     const lostCount = choices.filter(choice => !this.#accepts(reader, choice, path)).length
     if (lostCount === 0) return []
     return [
@@ -81,24 +99,28 @@ class Comparison {
   }
 
   #compareSimple(reader: SimpleShape, writer: SimpleShape, path: string): readonly Problem[] {
-    const now = reader.keywords
-    const before = writer.keywords
+    const readerKeywords = reader.keywords
+    const writerKeywords = writer.keywords
     const problems = [
-      ...findEnumProblems(listAllowedValues(now), listAllowedValues(before), path),
-      ...this.#compareNot(now, before, path),
+      ...findEnumProblems(listAllowedValues(readerKeywords), listAllowedValues(writerKeywords), path),
+      ...this.#compareNot(readerKeywords, writerKeywords, path),
     ]
     if (reader.type === undefined) return problems
     const typeProblem = findTypeProblem(reader.type, writer, path)
     if (typeProblem !== undefined) return [...problems, typeProblem]
-    return [...problems, ...findLimitProblems(now, before, path), ...this.#compareChildren(reader.type, now, before, path)]
+    return [
+      ...problems,
+      ...findLimitProblems(readerKeywords, writerKeywords, path),
+      ...this.#compareChildren(reader.type, readerKeywords, writerKeywords, path),
+    ]
   }
 
-  #compareNot(now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
-    const excluded = now['not'] as JsonNode | undefined
-    const excludedBefore = before['not'] as JsonNode | undefined
-    if (excluded === undefined) return []
-    // Compares in the other direction: everything that is excluded now must have been excluded before.
-    if (excludedBefore !== undefined && this.#getReversed().#accepts(excludedBefore, excluded, path)) return []
+  #compareNot(readerKeywords: JsonMembers, writerKeywords: JsonMembers, path: string): readonly Problem[] {
+    const excludedByReader = readerKeywords['not'] as JsonNode | undefined
+    const excludedByWriter = writerKeywords['not'] as JsonNode | undefined
+    if (excludedByReader === undefined) return []
+    // Compares in the other direction: everything that the reader excludes, the writer must exclude too.
+    if (excludedByWriter !== undefined && this.#getReversed().#accepts(excludedByWriter, excludedByReader, path)) return []
     return [{ rule: 'NOT_TYPE_EXTENDED', path: `${path}/not`, text: 'more is excluded than before' }]
   }
 
@@ -111,10 +133,10 @@ class Comparison {
     return this.#reversed
   }
 
-  #compareChildren(type: string, now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
+  #compareChildren(type: string, readerKeywords: JsonMembers, writerKeywords: JsonMembers, path: string): readonly Problem[] {
     const compare = (reader: JsonNode, writer: JsonNode, at: string) => this.findProblems(reader, writer, at)
-    if (type === 'object') return new ObjectComparison(now, before, path, compare).problems(this.#isLenient)
-    return type === 'array' ? findItemProblems(now, before, path, compare) : []
+    if (type === 'object') return new ObjectComparison(readerKeywords, writerKeywords, path, compare).problems(this.#isLenient)
+    return type === 'array' ? findItemProblems(readerKeywords, writerKeywords, path, compare) : []
   }
 }
 
@@ -147,23 +169,28 @@ function listAllowedValues(keywords: JsonMembers): readonly unknown[] | undefine
 }
 
 function findEnumProblems(
-  now: readonly unknown[] | undefined,
-  before: readonly unknown[] | undefined,
+  readerValues: readonly unknown[] | undefined,
+  writerValues: readonly unknown[] | undefined,
   path: string,
 ): readonly Problem[] {
-  if (now === undefined) return []
-  if (before === undefined)
+  if (readerValues === undefined) return []
+  if (writerValues === undefined)
     return [{ rule: 'ENUM_ARRAY_CHANGED', path: `${path}/enum`, text: 'only listed values are allowed now' }]
-  const lost = before.filter(value => !now.some(it => isDeepStrictEqual(it, value)))
+  const lost = writerValues.filter(value => !readerValues.some(it => isDeepStrictEqual(it, value)))
   if (lost.length === 0) return []
   const shown = lost.slice(0, 5).map(value => JSON.stringify(value))
   return [{ rule: 'ENUM_ARRAY_NARROWED', path: `${path}/enum`, text: `no longer allowed: ${shown.join(', ')}` }]
 }
 
 /** Compares tuple items by position first, then the remaining items. */
-function findItemProblems(now: JsonMembers, before: JsonMembers, path: string, compare: Compare): readonly Problem[] {
-  const reader = readItems(now)
-  const writer = readItems(before)
+function findItemProblems(
+  readerKeywords: JsonMembers,
+  writerKeywords: JsonMembers,
+  path: string,
+  compare: Compare,
+): readonly Problem[] {
+  const reader = readItems(readerKeywords)
+  const writer = readItems(writerKeywords)
   const count = Math.max(reader.tuple.length, writer.tuple.length)
   const positional = Array.from({ length: count }, (_, index) =>
     compare(reader.tuple[index] ?? reader.others, writer.tuple[index] ?? writer.others, `${path}/items/${index}`),
@@ -171,7 +198,7 @@ function findItemProblems(now: JsonMembers, before: JsonMembers, path: string, c
   return [
     ...positional.flat(),
     ...compare(reader.others, writer.others, `${path}/items`),
-    ...compare(readStrayAdditionalItems(now), readStrayAdditionalItems(before), `${path}/additionalItems`),
+    ...compare(readStrayAdditionalItems(readerKeywords), readStrayAdditionalItems(writerKeywords), `${path}/additionalItems`),
   ]
 }
 

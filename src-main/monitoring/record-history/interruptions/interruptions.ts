@@ -1,11 +1,6 @@
-// Explains why a consumer that had received a record did not commit it, or fetched it again. It uses what the brokers have observed:
-// - A *delivery* is a Fetch response that included the record. Its `fetcher` is the connection that received it. Its `time` is a range
-//   (`fromMs` to `toMs`), because brokers don't remember exact times.
-// - A *period* lasts from one delivery to the next, or to the present. The first rule that fits explains it. For example, a member that
-//   disconnects during the period without leaving its group has crashed.
-// - A commit *series* is a run of consecutive commits by one client. Its first commit, at `firstMs`, moved the group's offset from
-//   `previousOffset` to `firstOffset`.
-// - `resumeOffset` is the offset from which the group continued after the interruption.
+// Explains why a consumer that had received a record did not commit it, or fetched it again, from the requests that the brokers observed.
+// A *delivery* is a Fetch response that included the record. The *period* from one delivery to the next, or to the present, is explained
+// by the first rule that fits. For example, a member that disconnects during the period without leaving its group has crashed.
 import { formatCount } from '../../../shared/text/numbers.ts'
 import { parseStreamsClientId } from '../../applications/client-ids.ts'
 import { clientName } from '../../diagnosis/libraries.ts'
@@ -44,8 +39,10 @@ export function listInterruptions(
       committedOffset,
       delivery,
       nextDelivery,
+      // Brokers don't remember the exact time of a delivery, so its `time` is a range from `fromMs` to `toMs`.
       untilMs: nextDelivery?.time.toMs ?? record.evidence.asOfMs,
       name: nameConsumer(delivery),
+      // The offset from which the group continued after this period, or will continue.
       resumeOffset: nextDelivery?.resumeOffset ?? committedOffset,
     }
     const explanation = nextDelivery === undefined ? explainLastPeriod(period) : applyRules(period)
@@ -63,7 +60,7 @@ function explainLastPeriod(period: DeliveryPeriod): InterruptionExplanation | un
 /** Detects a group that is past the record only because the next consumer found no committed offset, and began after the record. */
 const explainRestartAtEnd: Rule = period => {
   const { record, group, delivery, name } = period
-  // When the group began the series of commits that first took its offset past the record.
+  // Consecutive commits by one client are stored as a series. This is the start of the series that first got past the record.
   const committedPastMs = findFirstSeriesPastMs(listGroupCommits(period), record.offset)
   const successor = listConsumers(record, group).find(
     ({ atMs: startMs, committedOffset: offsetAtStart, candidateConnections }) => {
@@ -81,7 +78,9 @@ const explainRestartAtEnd: Rule = period => {
 }
 
 /** Names a Kafka Streams thread by its number, because its client id contains a long UUID. Other consumers get their client's name. */
-function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
+function nameConsumer({ fetcher }: GroupDelivery): string {
+  // The fetcher is the client and the connection that received the delivery.
+  const { client } = fetcher
   const thread = parseStreamsClientId(client.clientId)?.thread ?? null
   return thread === null ? clientName(client) : `Stream thread ${thread}`
 }
@@ -89,13 +88,16 @@ function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
 /** The first rule that applies explains the period. */
 function applyRules(period: DeliveryPeriod): InterruptionExplanation | undefined {
   const rules = [
+    // In these cases, the record came again for another reason than a missing commit.
     explainRelease,
     explainRewind,
     explainReplay,
+    // These say why the commit is missing. Eviction is first, because it can also lead to a rejected commit, an exit and a rebalance.
     explainEviction,
     explainRejection,
     explainExit,
     explainRebalance,
+    // This one fits any repeated delivery.
     explainRefetch,
   ]
   for (const rule of rules) {
@@ -115,6 +117,7 @@ const explainRelease: Rule = ({ delivery, nextDelivery, name }) => {
 /** The committed offset was past the record, and was moved back. */
 const explainRewind: Rule = period => {
   const { offset } = period.record
+  // The first commit of a series, at `firstMs`, moved the group's offset from `previousOffset` to `firstOffset`.
   const rewind = listGroupCommits(period).find(
     it => isPast(it.previousOffset, offset) && it.firstOffset <= offset && isDuring(period, it.firstMs),
   )
@@ -141,6 +144,7 @@ const explainReplay: Rule = period => {
     const text = `${name} found the committed offset gone, and started over at ${restartText}.`
     return { cause: 'offsets-lost', atMs: emptyOffsetFetch.atMs, text }
   }
+  // `outOfRange.to` is the offset at which the consumer continued after it got OFFSET_OUT_OF_RANGE.
   const hasResumedAfterOutOfRange = nextDelivery.fetcher.outOfRange?.to === nextDelivery.resumeOffset
   if (hasResumedAfterOutOfRange)
     return {

@@ -1,7 +1,6 @@
-// Loads the rows of the Messages view page by page. The main process reads the topic in a "session". A position in the topic is a `Cut`:
-// one offset per partition, such as `[120, 98, 143]`. Reading starts at the session's `anchor`, and goes in its `firstDirection`: backward
-// for the newest records, and otherwise forward. The loaded rows form the "window", which can then grow in both directions.
-// The coverage lists the "gaps": whatever could not be read, such as an unreachable partition.
+// Loads the rows of the Messages view page by page. The main process opens a session for reading the topic, and serves its pages.
+// The first page is at the position that the user has chosen. From there, the loaded rows can grow in both directions: `forward` to newer
+// records, and `backward` to older ones. A position is one offset per partition, such as `[120, 98, 143]`, and has the type `Cut`.
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { failureOf } from '../../../bridge/bridge.ts'
@@ -15,11 +14,16 @@ const shortPageRows = 200
 const pollIntervalMs = 1_500
 
 export interface LoaderState {
-  /** Null until the main process has opened the session. */
+  /**
+   * Null until the main process has opened the session. Reading starts at its position `anchor`, and goes in its `firstDirection`: backward
+   * if the user has chosen the newest records, and otherwise forward.
+   */
   readonly session: RecordSession | null
+  /** The loaded rows, with the positions at which they `start` and `end`. `atStart` and `atEnd` say that there is no more to load. */
   readonly window: RowWindow
   readonly isLoading: boolean
   readonly failure: Failure | null
+  /** Lists the `gaps`: whatever could not be read, such as an unreachable partition. */
   readonly coverage: Coverage
   /** How many partitions have no loaded row yet. Their rows come with later pages, in the direction in which reading started. */
   readonly partitionsToCome: number
@@ -64,7 +68,7 @@ export interface SessionLoader {
 }
 
 export interface LoaderOptions extends SessionPagesOptions {
-  /** Where the user was when they last viewed this range. It replaces the session's anchor. Null keeps the anchor. */
+  /** Where the user was when they last viewed this range. Unless it is null, reading starts there instead of at the session's anchor. */
   readonly resumeAt?: ReadingPosition | null
   readonly onChange: (state: LoaderState) => void
   readonly monotonicMs?: () => number
@@ -152,8 +156,9 @@ class PagingLoader implements SessionLoader {
   async #openAndRead(): Promise<void> {
     const { resumeAt = null } = this.#options
     const startedAtMs = this.#monotonicMs()
-    // The first page would begin at the original anchor, so it is of no use when resuming.
-    const session = moveAnchor(await this.#pages.open({ withFirstPage: resumeAt === null }), resumeAt)
+    // Opening can fetch the first page in the same call. That page begins at the original anchor, so it is of no use when resuming.
+    const openedSession = await this.#pages.open({ withFirstPage: resumeAt === null })
+    const session = moveAnchor(openedSession, resumeAt)
     // Without rows, an open session changes nothing on screen, so this does not call `onChange`.
     this.#state = { ...this.#state, session, window: emptyWindow(session.anchor), failure: null }
     await this.#read(session.firstDirection, startedAtMs)
@@ -212,7 +217,7 @@ function readEndOffsets(
   return { endOffsets, recordsAtMost: counts.reduce((sum, count) => sum + count, 0) }
 }
 
-/** Whether the gap is a missing schema or a damaged record. */
+/** Whether the gap concerns particular rows: their schema is missing, or their records are damaged. */
 const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
 
 /** Combines the gaps of all pages, and keeps each gap for as long as it still applies. */

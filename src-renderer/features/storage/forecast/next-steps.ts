@@ -36,30 +36,70 @@ export function listNextSteps(forecast: ReplicaForecast, asOfMs: number, checkEv
   const listedDeletions =
     laterDeletions.length <= listedSegmentsMax + 1 ? laterDeletions : laterDeletions.slice(0, listedSegmentsMax)
   const remainingDeletions = laterDeletions.slice(listedDeletions.length)
-  const formatConfig = createConfigFormatter(forecast)
-  // A time is an estimate if it comes from retention.bytes and the recent produce rate.
-  const explainDeletion = (segment: SegmentForecast, isEstimate = false) =>
-    describeReason(isEstimate ? 'size' : segment.reason, formatConfig)
-  const describeUnreadUpTo = (last: SegmentForecast | undefined) => describeUnread(forecast, last)
   const steps = [
-    ...summarizeNextCheck(forecast, checkEveryMs, explainDeletion).map(step => ({
-      ...step,
-      unread: describeUnreadUpTo(forecast.segments.findLast(it => it.isDeleted)),
-    })),
-    ...listedDeletions.map(({ segment, time }) => ({
-      key: String(segment.baseOffset),
-      when: words.at(formatDuration((time.atMs ?? asOfMs) - asOfMs), time.isEstimate),
-      what: words.segment(segment.baseOffset, segment.sizeBytes),
-      why: explainDeletion(segment, time.isEstimate),
-      unread: describeUnreadUpTo(segment),
-      isLoss: false,
-    })),
-    ...summarizeRest(remainingDeletions, asOfMs).map(step => ({
-      ...step,
-      unread: describeUnreadUpTo(remainingDeletions.at(-1)?.segment),
-    })),
+    summarizeNextCheck(forecast, checkEveryMs),
+    ...listedDeletions.map(deletion => describeDeletion(forecast, deletion, asOfMs)),
+    summarizeRest(forecast, remainingDeletions, asOfMs),
   ]
-  // Repeating the same text would only distract from the times.
+  return omitRepeatedTexts(steps.filter(step => step !== undefined))
+}
+
+/** A segment that is deleted after the next retention check. */
+interface LaterDeletion {
+  readonly segment: SegmentForecast
+  readonly time: DeletionTime
+}
+
+/** Returns the line for the segments that the next retention check deletes, if there are any. */
+function summarizeNextCheck(forecast: ReplicaForecast, checkEveryMs: number | null): NextStep | undefined {
+  const { segments, deletion: totals } = forecast
+  if (totals.segments === 0) return undefined
+  const deletedSegments = segments.filter(it => it.isDeleted)
+  // There can be thousands of segments, so each reason is described only once.
+  const reasons = new Set(deletedSegments.map(it => it.reason))
+  const reasonTexts = new Set([...reasons].map(reason => describeReason(reason, forecast)))
+  return {
+    key: 'deleted',
+    when: checkEveryMs === null ? words.nextCheck : words.within(formatDuration(checkEveryMs)),
+    what: words.several(totals.segments, totals.records, totals.bytes),
+    why: [...reasonTexts].join(words.or),
+    unread: describeUnread(forecast, deletedSegments.at(-1)),
+    isLoss: true,
+  }
+}
+
+function describeDeletion(forecast: ReplicaForecast, { segment, time }: LaterDeletion, asOfMs: number): NextStep {
+  // A time is an estimate if it comes from retention.bytes and the recent produce rate.
+  const reason = time.isEstimate ? 'size' : segment.reason
+  return {
+    key: String(segment.baseOffset),
+    when: words.at(formatTimeLeft(time, asOfMs), time.isEstimate),
+    what: words.segment(segment.baseOffset, segment.sizeBytes),
+    why: describeReason(reason, forecast),
+    unread: describeUnread(forecast, segment),
+    isLoss: false,
+  }
+}
+
+/** Returns the line for the deletions that are not listed individually, if there are any. */
+function summarizeRest(forecast: ReplicaForecast, rest: readonly LaterDeletion[], asOfMs: number): NextStep | undefined {
+  const last = rest.at(-1)
+  if (last === undefined) return undefined
+  const bytes = rest.reduce((sum, { segment }) => sum + segment.sizeBytes, 0)
+  return {
+    key: 'rest',
+    when: words.until(formatTimeLeft(last.time, asOfMs), last.time.isEstimate),
+    what: words.more(rest.length, bytes),
+    why: '',
+    unread: describeUnread(forecast, last.segment),
+    isLoss: false,
+  }
+}
+
+const formatTimeLeft = ({ atMs }: DeletionTime, asOfMs: number): string => formatDuration((atMs ?? asOfMs) - asOfMs)
+
+/** Repeating the text of the previous line would only distract from the times. */
+function omitRepeatedTexts(steps: readonly NextStep[]): NextStep[] {
   return steps.map((step, index) => {
     const previous = steps[index - 1]
     return {
@@ -70,59 +110,25 @@ export function listNextSteps(forecast: ReplicaForecast, asOfMs: number, checkEv
   })
 }
 
-/** Names the groups whose committed offset is before the end of the segment `last`. */
+/** Names the groups that have not committed past `segment`, and so would lose records if it were deleted. */
 function describeUnread(
   { readers: committedOffsets = [], segments }: ReplicaForecast,
-  last: SegmentForecast | undefined,
+  segment: SegmentForecast | undefined,
 ): string {
-  // Every group lags a little in the active segment, and has time to catch up before it can be deleted.
-  if (last === segments.at(-1) && last?.isDeleted !== true) return ''
-  const laggingGroups = committedOffsets.filter(({ offset }) => offset < (last?.endOffset ?? 0)).map(({ group }) => group)
+  const isActiveSegment = segment === segments.at(-1)
+  // Every group lags a little in the active segment, and has time to catch up unless the next check already deletes it.
+  if (isActiveSegment && segment?.isDeleted !== true) return ''
+  const laggingGroups = committedOffsets.filter(({ offset }) => offset < (segment?.endOffset ?? 0)).map(({ group }) => group)
   return laggingGroups.length === 0 ? '' : words.unread(laggingGroups)
-}
-
-function summarizeNextCheck(
-  { segments, deletion }: ReplicaForecast,
-  checkEveryMs: number | null,
-  explainDeletion: (segment: SegmentForecast) => string,
-): Omit<NextStep, 'unread'>[] {
-  if (deletion.segments === 0) return []
-  // Keep one segment per reason, because there can be thousands.
-  const byReason = new Map(segments.filter(it => it.isDeleted).map(segment => [segment.reason, segment]))
-  const reasons = new Set([...byReason.values()].map(segment => explainDeletion(segment)))
-  return [
-    {
-      key: 'deleted',
-      when: checkEveryMs === null ? words.nextCheck : words.within(formatDuration(checkEveryMs)),
-      what: words.several(deletion.segments, deletion.records, deletion.bytes),
-      why: [...reasons].join(words.or),
-      isLoss: true,
-    },
-  ]
-}
-
-function summarizeRest(
-  rest: readonly { readonly segment: SegmentForecast; readonly time: DeletionTime }[],
-  asOfMs: number,
-): Omit<NextStep, 'unread'>[] {
-  const last = rest.at(-1)
-  if (last === undefined) return []
-  const bytes = rest.reduce((sum, { segment }) => sum + segment.sizeBytes, 0)
-  const when = words.until(formatDuration((last.time.atMs ?? asOfMs) - asOfMs), last.time.isEstimate)
-  return [{ key: 'rest', when, what: words.more(rest.length, bytes), why: '', isLoss: false }]
 }
 
 /** Explains why nothing will be deleted. */
 export const describeWhyKept = (forecast: ReplicaForecast): string =>
-  words.nothing(describeReason(forecast.segments[0]?.reason ?? 'empty', createConfigFormatter(forecast)))
+  words.nothing(describeReason(forecast.segments[0]?.reason ?? 'empty', forecast))
 
-/** Returns a function that formats the value of a topic config, such as `retention.ms`. */
-const createConfigFormatter =
-  ({ settings }: ReplicaForecast) =>
-  (name: string): string =>
-    readableValue(name, settings.find(it => it.name === name)?.value ?? null)
-
-function describeReason(reason: DeletionReason, formatConfig: (name: string) => string): string {
+/** Explains why a segment is deleted or kept, with the value of the topic config that decides it. */
+function describeReason(reason: DeletionReason, { settings }: ReplicaForecast): string {
+  const formatConfig = (name: string) => readableValue(name, settings.find(it => it.name === name)?.value ?? null)
   switch (reason) {
     case 'age':
       return words.reasons.age(formatConfig('retention.ms'))

@@ -1,8 +1,6 @@
-// Handles ShareGroupHeartbeat (KIP-932) without side effects. The steps record their changes in a *draft*, a working copy of the
-// group: `draft.emit` applies a change to `draft.group`, and queues its record. The result is a *decision*: the records to write, the
-// timers to set, and the response, which is addressed to a `ticket` that identifies the waiting request.
-// A partition is assigned only after the share coordinator has initialized its state. The group's calls for that are its *state work*.
-// Until they have finished, members are told to send heartbeats more often, so that they get their partitions quickly.
+// Handles ShareGroupHeartbeat (KIP-932) without side effects: it returns the records to write, the timers to set, and the response.
+// The steps work on a `draft`, a working copy of the group. `draft.emit` applies a change to `draft.group`, and queues its record.
+// Comments such as SH-01 refer to the rules in docs/rules.
 
 import { answer, type Ticket } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
@@ -36,7 +34,10 @@ export function invalidShareHeartbeat(request: ShareHeartbeat): ShareHeartbeatRe
   return hasNoTopics ? invalid('SubscribedTopicNames must be set in first request.') : undefined
 }
 
-/** Lets the member join, stay in or leave the group, and responds with its assignment (SH-01, SH-09, SH-10). */
+/**
+ * Lets the member join, stay in or leave the group, and responds with its assignment (SH-01, SH-09, SH-10). The `ticket` identifies the
+ * request that is waiting for the response.
+ */
 export function decideShareHeartbeat(
   group: ShareGroup,
   command: ShareHeartbeat & { readonly ticket: Ticket<ShareHeartbeatReply> },
@@ -52,12 +53,17 @@ export function decideShareHeartbeat(
     draft.reply(ticket, { ...emptyReply, memberId, memberEpoch: leaveEpoch })
     return draft.decision()
   }
+
+  // A change goes through three stages: the group epoch, the target assignments of all members, and this member's own assignment.
   const hasNewTopics = updateSubscription(draft, command)
+  // A partition can only be assigned once the share coordinator has initialized its state.
   const assignableByTopic = assignablePartitions(draft.group, context.metadata)
   refreshEpoch(draft, assignableByTopic, hasNewTopics)
   if (isNewTargetDue(draft.group, nowMs, context)) computeTargets(draft, assignableByTopic, nowMs, context)
   moveToTarget(draft, memberId)
   draft.sessionTimer(memberId, shareTimeMs(context, groupId, 'session.timeout.ms'))
+
+  // The "state work" is the group's calls to the share coordinators, which initialize the remaining partitions in the background.
   const hasUninitializedPartitions = uninitializedPartitions(draft.group, context.metadata).length > 0
   const isStateWorkRunning = group.stateWorkSinceMs !== undefined
   if (hasUninitializedPartitions && !isStateWorkRunning) draft.startStateWork(nowMs)
@@ -73,6 +79,7 @@ export function removeShareMember(draft: ShareDraft, memberId: string): void {
   draft.bumpEpoch()
 }
 
+/** Returns the error response if the member may not join, is unknown, or has been fenced. */
 function validateMember(
   { groupId, members }: ShareGroup,
   { memberEpoch, memberId }: ShareHeartbeat,
@@ -85,6 +92,7 @@ function validateMember(
     const message = `The share group ${groupId} has ${members.size} members, and group.share.max.size allows no more.`
     return refusedHeartbeat('GROUP_MAX_SIZE_REACHED', message)
   }
+  // A member still has its previous epoch if the last response was lost.
   if ([joinEpoch, leaveEpoch, member.epoch, member.previousEpoch].includes(memberEpoch)) return undefined
   return refusedHeartbeat('FENCED_MEMBER_EPOCH', `The member epoch ${memberEpoch} is not ${member.epoch}.`)
 }
@@ -153,7 +161,10 @@ function buildReply(group: ShareGroup, request: ShareHeartbeat): ShareHeartbeatR
   return { ...emptyReply, memberId, memberEpoch: epoch, assignment: knowsAssignment ? null : listPartitions(assigned) }
 }
 
-/** While partitions are being initialized, the heartbeat interval is short, and grows with the time that this has taken. */
+/**
+ * While partitions are being initialized, members are told to send heartbeats more often, so that they get those partitions quickly. The
+ * interval grows with the time that the initialization has taken.
+ */
 function chooseHeartbeatIntervalMs(
   group: ShareGroup,
   hasUninitializedPartitions: boolean,
