@@ -42,26 +42,60 @@ class InjectedError extends RegistryError {}
 
 /** Listens on loopback. `port` 0 chooses a free one. Rejects if the port is in use. */
 export async function openSchemaRegistry(port: number, options: RegistryOptions = {}): Promise<SchemaRegistry> {
-  // Handles the requests. It is set by the callback below when a cluster is connected, and cleared again on `disconnect`.
-  let currentService: RegistryService | undefined
-  const server = await serveRegistry(port, options, () => currentService)
-  let loadedConnection: Promise<Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'>> | undefined
-  // The registry's implementation is imported at the first `connect`, so that it does not slow down the start of the brokers and the UI.
-  const loadConnection = () =>
-    (loadedConnection ??= import('./registry-connection.ts').then(({ createRegistryConnection }) =>
-      createRegistryConnection(options, service => {
-        currentService = service
-      }),
-    ))
-  const disconnect = async () => await (await loadedConnection)?.disconnect()
+  const backend = new RegistryBackend(options)
+  const server = await serveRegistry(port, options, () => backend.service)
   return {
     url: `http://127.0.0.1:${server.port}`,
-    connect: async bootstrap => await (await loadConnection()).connect(bootstrap),
-    disconnect,
-    checkpoint: async () => await (await loadConnection()).checkpoint(),
+    connect: bootstrap => backend.connect(bootstrap),
+    disconnect: () => backend.disconnect(),
+    checkpoint: () => backend.checkpoint(),
     async close() {
-      await Promise.all([server.close(), disconnect()])
+      await Promise.all([server.close(), backend.disconnect()])
     },
+  }
+}
+
+type RegistryConnection = Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'>
+
+/**
+ * The registry's connection to its cluster. The code that implements it is imported on first use, so that it does not slow down the start
+ * of the brokers and the UI.
+ */
+class RegistryBackend implements RegistryConnection {
+  /** The routes that handle requests. Undefined while there is no connection to a cluster. */
+  service: RegistryService | undefined
+  readonly #options: RegistryOptions
+  #connection: Promise<RegistryConnection> | undefined
+
+  constructor(options: RegistryOptions) {
+    this.#options = options
+  }
+
+  async connect(bootstrap: string): Promise<void> {
+    const connection = await this.#loadConnection()
+    await connection.connect(bootstrap)
+  }
+
+  /** Does nothing if the connection has never been loaded. */
+  async disconnect(): Promise<void> {
+    const connection = await this.#connection
+    await connection?.disconnect()
+  }
+
+  async checkpoint(): Promise<() => Promise<void>> {
+    const connection = await this.#loadConnection()
+    return await connection.checkpoint()
+  }
+
+  #loadConnection(): Promise<RegistryConnection> {
+    // The connection calls this with new routes whenever it has connected, and with undefined whenever it disconnects.
+    const setService = (service: RegistryService | undefined) => {
+      this.service = service
+    }
+    this.#connection ??= import('./registry-connection.ts').then(({ createRegistryConnection }) =>
+      createRegistryConnection(this.#options, setService),
+    )
+    return this.#connection
   }
 }
 
@@ -100,6 +134,7 @@ async function serveRegistry(
   return listener
 }
 
+/** A handler returns undefined for 204 No Content, and a `MultiStatus` for 207 Multi-Status. */
 function chooseSuccessStatus(result: unknown): number {
   if (result === undefined) return 204
   return result instanceof MultiStatus ? 207 : 200

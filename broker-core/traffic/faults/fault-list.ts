@@ -1,5 +1,8 @@
-// The registry of injected faults. A fault either disturbs matching requests, for example with a delay or an error, and counts each as a
-// hit, or it is a state, such as a paused broker. It ends when its duration is over, when its hits reach its `count`, or on removal.
+// The list of injected faults. A fault either disturbs matching requests, for example with a delay or an error, and counts each as a hit,
+// or it is a state, such as a paused broker. What happens to the requests that it is delaying depends on how it ends:
+// - If its duration has passed, or the user removes it, they are released at once. That is what `markOver` does.
+// - If its hits reach its `count`, it takes no more hits, but the requests that it has already hit must still get their full delay.
+//   They are released early only if the fault is removed afterwards, or is dropped from the list.
 import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import type { ClientActivity } from '../client-activity.ts'
 import { type ActiveFault, addGroupClient, faultCellsBytes, countHits, markOver } from './active-fault.ts'
@@ -35,8 +38,8 @@ export interface Faults {
   /** Resolves when the fault has been undone. Rejects with FaultRefused for an id that never existed. */
   remove(id: number): Promise<void>
   clear(): Promise<void>
-  /** Calls the listener whenever a fault starts or ends. Returns a function that unsubscribes. */
-  watch(listener: (changed: FaultStatus) => void): () => void
+  /** Calls `onChange` whenever a fault starts or ends. Returns a function that unsubscribes. */
+  watch(onChange: (changed: FaultStatus) => void): () => void
 }
 
 export const findSecurityFault = (faults: Faults): FaultStatus | undefined =>
@@ -58,8 +61,8 @@ interface FaultListOptions {
 }
 
 interface Entry {
-  /** The fault with its id, and the state that it shares with the threads that apply it. An ended entry keeps it too. */
-  readonly active: ActiveFault
+  /** The fault with its id, and the state that it shares with the threads that apply it. */
+  readonly runtime: ActiveFault
   /** On the wall clock. */
   readonly startedAtMs: number
   /** When the fault expires. Undefined until it is in effect everywhere, since its duration counts from then. */
@@ -78,7 +81,7 @@ const pollIntervalMs = 50
 /** Keeps the faults of one cluster or proxy, and ends each one when it expires. Faults are never persisted. */
 export class FaultList implements Faults {
   readonly #options: FaultListOptions
-  readonly #listeners = new Set<(changed: FaultStatus) => void>()
+  readonly #watchers = new Set<(changed: FaultStatus) => void>()
   /** The calls of `options.end` that have not finished yet. */
   readonly #pendingUndos = new Set<Promise<void>>()
   #entries: Entry[] = []
@@ -90,7 +93,7 @@ export class FaultList implements Faults {
   }
 
   active(): ActiveFault[] {
-    return this.#activeEntries().map(entry => entry.active)
+    return this.#activeEntries().map(entry => entry.runtime)
   }
 
   async add(input: unknown): Promise<FaultStatus> {
@@ -98,15 +101,15 @@ export class FaultList implements Faults {
     const entry: Entry = { ...this.#createEntry(fault), warning }
     this.#entries.push(entry)
     this.#notify(entry)
-    // Starts the polling, if this is the only active fault.
+    // There is no polling while no fault is active, so it may have to be started.
     this.#poll()
     try {
-      await Promise.all([this.#options.begin(entry.active, this.active()), this.#matchKnownClients(entry)])
+      await Promise.all([this.#options.begin(entry.runtime, this.active()), this.#matchKnownClients(entry)])
     } catch (error) {
-      await this.remove(entry.active.id)
+      await this.remove(entry.runtime.id)
       throw error
     }
-    entry.monotonicEndMs = this.#options.clock.monotonicMs() + faultDurationMs(entry.active.fault)
+    entry.monotonicEndMs = this.#options.clock.monotonicMs() + faultDurationMs(entry.runtime.fault)
     return this.#toStatus(entry)
   }
 
@@ -121,16 +124,16 @@ export class FaultList implements Faults {
 
   async remove(id: number): Promise<void> {
     if (!Number.isInteger(id) || id < 1 || id > this.#lastId) throw new FaultRefused(`there is no fault ${id}`)
-    await this.#removeAll(this.#entries.filter(entry => entry.active.id === id))
+    await this.#removeAll(this.#entries.filter(entry => entry.runtime.id === id))
   }
 
   clear(): Promise<void> {
     return this.#removeAll(this.#entries)
   }
 
-  watch(listener: (changed: FaultStatus) => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+  watch(onChange: (changed: FaultStatus) => void): () => void {
+    this.#watchers.add(onChange)
+    return () => this.#watchers.delete(onChange)
   }
 
   #activeEntries(): Entry[] {
@@ -142,12 +145,12 @@ export class FaultList implements Faults {
    * because Produce and Fetch requests do not name their group.
    */
   async #matchKnownClients(entry: Entry): Promise<void> {
-    const { fault } = entry.active
+    const { fault } = entry.runtime
     if (!selectsClients(fault)) return
     const activity = await this.#options.activity()
     entry.warning = joinWarnings(entry.warning, explainMismatch(fault, activity))
     if (fault.group === undefined) return
-    for (const clientId of findGroupClients(activity).get(fault.group) ?? []) addGroupClient(entry.active, clientId)
+    for (const clientId of findGroupClients(activity).get(fault.group) ?? []) addGroupClient(entry.runtime, clientId)
   }
 
   #createEntry(fault: Fault): Entry {
@@ -157,17 +160,17 @@ export class FaultList implements Faults {
     admit(fault, others)
     this.#lastId += 1
     // The cells hold the state that threads share, such as the hit count.
-    const active = { id: this.#lastId, fault, cells: new Int32Array(memory(faultCellsBytes(fault))) }
-    return { active, startedAtMs: clock.nowMs(), ended: null }
+    const runtime = { id: this.#lastId, fault, cells: new Int32Array(memory(faultCellsBytes(fault))) }
+    return { runtime, startedAtMs: clock.nowMs(), ended: null }
   }
 
   async #removeAll(entries: readonly Entry[]): Promise<void> {
-    // A fault that has just run out is reported as such, and not as removed.
+    // A fault whose count or duration has just run out must be reported as such, and not as removed.
     this.#poll()
-    // Release the requests that each fault is still delaying, even if the fault has already ended by its count.
-    for (const entry of entries) markOver(entry.active)
+    // `#end` skips a fault that has already ended by its count, but the requests that it is still delaying must be released too.
+    for (const entry of entries) markOver(entry.runtime)
     for (const entry of entries) this.#end(entry, 'removal')
-    // Polling stops here if no fault is left.
+    // This cancels the timer if no active fault is left.
     this.#poll()
     await Promise.all(this.#pendingUndos)
   }
@@ -176,7 +179,7 @@ export class FaultList implements Faults {
   #poll(): void {
     const { clock, timers } = this.#options
     for (const entry of this.#activeEntries()) {
-      if (countHits(entry.active) === entry.active.fault.count) this.#end(entry, 'count')
+      if (countHits(entry.runtime) === entry.runtime.fault.count) this.#end(entry, 'count')
       else if (hasExpired(entry, clock)) this.#end(entry, 'time')
     }
     this.#cancelPoll?.()
@@ -186,10 +189,10 @@ export class FaultList implements Faults {
   #end(entry: Entry, by: 'time' | 'count' | 'removal'): void {
     if (entry.ended !== null) return
     entry.ended = { atMs: this.#options.clock.nowMs(), by }
-    // `markOver` releases the requests that the fault is delaying. A fault that has used up its count must keep delaying them.
-    if (by !== 'count') markOver(entry.active)
+    const keepsDelayingRequests = by === 'count'
+    if (!keepsDelayingRequests) markOver(entry.runtime)
     this.#dropOldestEnded(entry)
-    const undoing = Promise.resolve(this.#options.end(entry.active, this.active()))
+    const undoing = Promise.resolve(this.#options.end(entry.runtime, this.active()))
     this.#pendingUndos.add(undoing)
     void undoing.then(() => this.#pendingUndos.delete(undoing))
     this.#notify(entry)
@@ -200,19 +203,20 @@ export class FaultList implements Faults {
     const otherEnded = this.#entries.filter(entry => entry.ended !== null && entry !== justEnded)
     const excessCount = Math.max(0, otherEnded.length + 1 - endedMax)
     const dropped = otherEnded.slice(0, excessCount)
-    for (const { active } of dropped) markOver(active)
+    // A dropped fault can no longer be removed, so this is the last chance to release its requests.
+    for (const { runtime } of dropped) markOver(runtime)
     this.#entries = this.#entries.filter(entry => !dropped.includes(entry))
   }
 
   #notify(entry: Entry): void {
-    for (const listener of [...this.#listeners]) listener(this.#toStatus(entry))
+    for (const onChange of [...this.#watchers]) onChange(this.#toStatus(entry))
   }
 
-  #toStatus({ active, startedAtMs, monotonicEndMs, ended, warning }: Entry): FaultStatus {
-    const { id, fault } = active
+  #toStatus({ runtime, startedAtMs, monotonicEndMs, ended, warning }: Entry): FaultStatus {
+    const { id, fault } = runtime
     const untilEndMs = monotonicEndMs === undefined ? faultDurationMs(fault) : monotonicEndMs - this.#options.clock.monotonicMs()
     const leftMs = ended === null ? Math.max(0, Math.round(untilEndMs)) : 0
-    const hits = isStateFault(fault) ? null : countHits(active)
+    const hits = isStateFault(fault) ? null : countHits(runtime)
     const status = { id, fault, sentence: describeFault(fault), startedAtMs, hits, leftMs, ended }
     // The first hit shows that the fault works, so its warning is no longer shown.
     return warning !== undefined && hits === 0 ? { ...status, warning } : status
@@ -231,7 +235,7 @@ const isStateFault = (fault: Fault): boolean =>
 /** The monotonic clock stops while the computer is asleep, so a fault also expires once the wall clock is this far past its end. */
 const wallClockGraceMs = 60_000
 
-function hasExpired({ active, startedAtMs, monotonicEndMs }: Entry, clock: Clock): boolean {
+function hasExpired({ runtime, startedAtMs, monotonicEndMs }: Entry, clock: Clock): boolean {
   if (monotonicEndMs !== undefined && clock.monotonicMs() >= monotonicEndMs) return true
-  return clock.nowMs() > startedAtMs + faultDurationMs(active.fault) + wallClockGraceMs
+  return clock.nowMs() > startedAtMs + faultDurationMs(runtime.fault) + wallClockGraceMs
 }

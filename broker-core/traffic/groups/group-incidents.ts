@@ -1,10 +1,6 @@
-// Counts three kinds of incidents for each client and group, from the requests that the group's members send:
-// - A *late poll*: a member exceeds `max.poll.interval.ms` and leaves. Java gives that as its reason for leaving. For other libraries, a
-//   late poll is only *suspected* when the member leaves, and is counted when its client joins again.
-// - A *silence*: a member exceeds its session timeout, and gets UNKNOWN_MEMBER_ID.
-// - A *stop*: an eager rebalance takes all partitions from a member, from its JoinGroup until its SyncGroup.
+// Counts how often the consumers of each client and group exceed a timeout, or have to stop for a rebalance. It works only from the
+// requests that they send: an `Exchange` is one request with its client and connection, and `answered` is called with its response.
 // A timeout is not counted if this process itself was suspended meanwhile, as when the computer slept.
-// An `Exchange` is one request with its client and connection. An observer's `answered` is called once the response is known.
 
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -23,14 +19,19 @@ import type { PauseDetector } from '../pause-detector.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from '../tally.ts'
 
 const countNames = [
-  /** The member left, and gave an exceeded poll interval as the reason. */
+  // A late poll means that a member has exceeded `max.poll.interval.ms`, and has therefore left its group. It has two counters.
+  /** Stated late polls. The Java client names the poll interval as the reason in its LeaveGroup request. */
   'latePolls',
-  /** The member left without a reason after a whole poll interval without commits, and its client later rejoined. */
+  /**
+   * Inferred late polls, for libraries that give no reason. One is suspected if a member leaves after a whole poll interval without
+   * commits. It is counted only when the client joins again, because the application may simply have finished.
+   */
   'absences',
-  /** The member stayed connected, but was silent for longer than its session timeout and was removed from the group. */
+  /** Session timeouts. The member stayed connected, but was silent for too long, and then got UNKNOWN_MEMBER_ID. */
   'silences',
-  // Eager rebalances, in which the member gave up all its partitions, and their total duration.
+  /** Eager rebalances. The member stops consuming all of its partitions, from its JoinGroup until its SyncGroup. */
   'stops',
+  /** The total duration of those rebalances. */
   'stoppedMs',
 ] as const
 
@@ -64,7 +65,7 @@ interface Membership extends PollTimes {
   lastContactMs: number
   /** When the member gave up its partitions in the current rebalance. Null outside a rebalance. */
   stoppedSinceMs: number | null
-  /** Set from the member's leaving until its client joins again. */
+  /** Set if the member has left in a way that suggests a late poll. It is cleared when its client joins again. */
   suspectedLatePoll: { readonly leftMs: number } | null
 }
 
@@ -77,17 +78,20 @@ const eagerAssignors = new Set(['range', 'roundrobin', 'sticky', 'RoundRobinAssi
 const unknownSessionTimeoutMs = Number.POSITIVE_INFINITY
 /** Unlike LeaveGroup, a heartbeat has no field for the reason. */
 const noLeaveReason = null
+const noErrorCode = errorCode('NONE')
 const unknownMemberCode = errorCode('UNKNOWN_MEMBER_ID')
+/** The member epoch with which a heartbeat joins its group. A negative epoch leaves it. */
+const joinEpoch = 0
 
 export class GroupIncidentTracker {
   readonly table = new ActivityTable<IncidentRow>(rowsMax)
   readonly observers: readonly ApiObserver[] = [
     observe(joinGroup, { answered: (...args) => this.#onJoinResponse(...args) }),
     observe(syncGroup, {
-      answered: (exchange, response, nowMs) => this.#onSyncResponse(exchange, response?.errorCode ?? 0, nowMs),
+      answered: (exchange, response, nowMs) => this.#onSyncResponse(exchange, response?.errorCode ?? noErrorCode, nowMs),
     }),
     observe(heartbeat, {
-      answered: (exchange, response, nowMs) => this.#recordContact(exchange, response?.errorCode ?? 0, nowMs),
+      answered: (exchange, response, nowMs) => this.#recordContact(exchange, response?.errorCode ?? noErrorCode, nowMs),
     }),
     observe(offsetCommit, { answered: (...args) => this.#onCommitResponse(...args) }),
     observe(leaveGroup, {
@@ -96,7 +100,7 @@ export class GroupIncidentTracker {
     ...observeHeartbeats((...args) => this.#onGroupHeartbeat(...args)),
   ]
   readonly #memberships = new WeakMap<Connection, Membership>()
-  /** The last membership that each client left, for an application that restarts before it rejoins. */
+  /** The last membership that each client left. It is needed if the client joins again on another connection, as after a restart. */
   readonly #lastLeftMemberships = new WeakMap<Client, Membership>()
   readonly #pauses: PauseDetector
   readonly #members: Pick<MemberTracker, 'markEvicted'>
@@ -118,13 +122,14 @@ export class GroupIncidentTracker {
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request, startedMs } = exchange
     this.#resolveSuspectedLatePoll(exchange, nowMs)
-    this.#recordContact(exchange, response?.errorCode ?? 0, nowMs)
-    if (response?.errorCode !== 0) return
+    this.#recordContact(exchange, response?.errorCode ?? noErrorCode, nowMs)
+    if (response === undefined || response.errorCode !== noErrorCode) return
     const membership = this.#findActiveMembership(exchange)
     if (membership === undefined) {
+      // This is a new member. Consumers send their `max.poll.interval.ms` as the rebalance timeout.
       this.#startMembership(exchange, response.memberId, request.sessionTimeoutMs, request.rebalanceTimeoutMs, nowMs)
     } else if (eagerAssignors.has(response.protocolName ?? '')) {
-      // The member gave up its partitions when it sent this request. The stop ends with its next successful SyncGroup.
+      // An existing member is rejoining. It gave up its partitions when it sent this request, and has none until a SyncGroup succeeds.
       membership.stoppedSinceMs ??= startedMs
     }
   }
@@ -132,7 +137,7 @@ export class GroupIncidentTracker {
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, responseCode: number, nowMs: number): void {
     this.#recordContact(exchange, responseCode, nowMs)
     const membership = this.#findActiveMembership(exchange)
-    if (membership === undefined || membership.stoppedSinceMs === null || responseCode !== 0) return
+    if (membership === undefined || membership.stoppedSinceMs === null || responseCode !== noErrorCode) return
     const row = this.#countIncident(exchange, 'stops', nowMs)
     row.tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedSinceMs)
     membership.stoppedSinceMs = null
@@ -143,7 +148,7 @@ export class GroupIncidentTracker {
     response: ResponseOf<typeof offsetCommit> | undefined,
     nowMs: number,
   ): void {
-    const responseCode = response?.topics[0]?.partitions[0]?.errorCode ?? 0
+    const responseCode = response?.topics[0]?.partitions[0]?.errorCode ?? noErrorCode
     this.#recordContact(exchange, responseCode, nowMs)
     const membership = this.#findActiveMembership(exchange)
     if (membership !== undefined) membership.lastCommitMs = nowMs
@@ -162,34 +167,43 @@ export class GroupIncidentTracker {
     const { memberEpoch } = exchange.request
     const isShareGroup = rebalanceTimeoutMs === undefined
     if (isShareGroup) return
-    const isLeaving = memberEpoch < 0
+    const isLeaving = memberEpoch < joinEpoch
     if (isLeaving) return this.#onLeave(exchange, noLeaveReason, nowMs)
-    const hasJoined = memberEpoch === 0 && responseCode === 0
+    const hasJoined = memberEpoch === joinEpoch && responseCode === noErrorCode
     if (!hasJoined) return
     this.#resolveSuspectedLatePoll(exchange, nowMs)
     this.#startMembership(exchange, memberId, unknownSessionTimeoutMs, rebalanceTimeoutMs, nowMs)
   }
 
+  /** Counts a stated late poll at once. A suspected one is only noted here, for `#resolveSuspectedLatePoll`. */
   #onLeave(exchange: Exchange<GroupApi>, reason: string | null | undefined, nowMs: number): void {
+    // The membership is unknown if the member has joined on another connection. A stated late poll is counted even then.
     const membership = this.#findMembership(exchange)
-    const wasSuspended = this.#wasSuspendedSince(findLastProgressMs(membership) ?? nowMs)
-    const isReported = reportsLatePoll(reason)
-    if (isReported && !wasSuspended) {
+    const lastCommitOrJoinMs = findLastProgressMs(membership) ?? nowMs
+    const wasSuspended = this.#wasSuspendedSince(lastCommitOrJoinMs)
+    const isLatePollStated = reportsLatePoll(reason)
+    if (isLatePollStated && !wasSuspended) {
       const row = this.#countIncident(exchange, 'latePolls', nowMs)
       row.limitMs = membership?.pollIntervalMs ?? 0
     }
+
     if (membership === undefined || !membership.isInGroup) return
     membership.isInGroup = false
     this.#lastLeftMemberships.set(exchange.client, membership)
-    const isSuspected = !reason && !wasSuspended && wasIdleForPollInterval(membership, nowMs)
-    if (isSuspected) membership.suspectedLatePoll = { leftMs: nowMs }
-    if (isReported || isSuspected) {
-      const { groupId, memberId, pollIntervalMs } = membership
-      this.#members.markEvicted(groupId, memberId, { limit: 'poll-interval', limitMs: pollIntervalMs, isInferred: isSuspected })
+
+    const hasGivenReason = Boolean(reason)
+    const isLatePollSuspected = !hasGivenReason && !wasSuspended && wasIdleForPollInterval(membership, nowMs)
+    if (isLatePollSuspected) membership.suspectedLatePoll = { leftMs: nowMs }
+    if (isLatePollStated || isLatePollSuspected) {
+      const { groupId, memberId, pollIntervalMs: limitMs } = membership
+      this.#members.markEvicted(groupId, memberId, { limit: 'poll-interval', limitMs, isInferred: isLatePollSuspected })
     }
   }
 
-  /** Called when a client joins. If a late poll was suspected when it left, that is counted now, unless it has merely resubscribed. */
+  /**
+   * Called when a client joins. If a late poll was suspected when it left, that is counted now. The exception is a client that is back
+   * at once: it cannot have been blocked, and has only changed its subscription.
+   */
   #resolveSuspectedLatePoll(exchange: Exchange<GroupApi>, nowMs: number): void {
     const membership = this.#findMembership(exchange) ?? this.#lastLeftMemberships.get(exchange.client)
     if (membership === undefined || membership.groupId !== exchange.request.groupId) return

@@ -5,9 +5,12 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { toClientError } from '../../base/failures.ts'
 import { throttleChanges, throttledReplicas, type MovingPartition } from './throttled-replicas.ts'
 
-const checkEveryMs = 2_000
-/** The interval while the cluster cannot be reached or one of its brokers is down. */
+/** The time until the next check while a reassignment is running, and after the app has started. */
+const checkIntervalMs = 2_000
+/** The time until the next check while the cluster cannot be reached or one of its brokers is down. */
 const retryAfterMs = 10_000
+/** The caller starts its reassignment only after `set`. A check before that would find nothing moving, and remove the new throttles. */
+const firstCheckAfterMs = 10_000
 
 /** Topics and brokers on which we have set a throttle, by connection. */
 export type ThrottledResources = Readonly<
@@ -25,10 +28,11 @@ export interface ThrottleStore {
  * closed in between.
  */
 export interface ReplicationThrottles {
+  /** Sets the throttles, and starts a periodic check that continues until they have been removed. */
   set(connection: string, partitions: readonly MovingPartition[], bytesPerSecond: number, signal: AbortSignal): Promise<void>
-  /** Removes the throttles unless a reassignment is still running. Throws if that fails, and retries later. */
+  /** Removes the throttles now, unless a reassignment is still running. Throws if that fails. The periodic check then tries again. */
   settle(connection: string): Promise<void>
-  /** Stops checking. The list of throttles is kept. */
+  /** Stops the periodic checks. The list of throttles is kept for the next start. */
   stop(): void
 }
 
@@ -39,54 +43,47 @@ export interface ThrottleSources {
 }
 
 export function createReplicationThrottles(sources: ThrottleSources): ReplicationThrottles {
-  const { memory: store } = sources
-  const timers = new Map<string, NodeJS.Timeout>()
-  const queues = new Map<string, Promise<unknown>>()
-  let isStopped = false
-  const readResources = (connection: string) => store.read()[connection] ?? { topics: [], brokers: [] }
-  const saveResources = (connection: string, topics: ReadonlySet<string>, brokers: ReadonlySet<number>) => {
-    const { [connection]: _before, ...others } = store.read()
-    const isEmpty = topics.size === 0 && brokers.size === 0
-    store.write(isEmpty ? others : { ...others, [connection]: { topics: [...topics], brokers: [...brokers] } })
-  }
-  /** Runs the actions of a connection one after another, whether or not they fail. */
-  const runInOrder = <T>(connection: string, action: () => Promise<T>): Promise<T> => {
-    const result = (queues.get(connection) ?? Promise.resolve()).then(action)
-    queues.set(
-      connection,
-      result.catch(() => undefined),
-    )
-    return result
-  }
-  const checkLater = (connection: string, afterMs: number) => {
-    if (isStopped) return
-    clearTimeout(timers.get(connection))
-    const timer = setTimeout(() => {
-      timers.delete(connection)
-      runInOrder(connection, () => settle(connection)).catch(() => checkLater(connection, retryAfterMs))
-    }, afterMs)
-    timer.unref()
-    timers.set(connection, timer)
-  }
-  async function settle(connection: string): Promise<void> {
-    const { topics, brokers } = readResources(connection)
-    if (topics.length === 0 && brokers.length === 0) return
-    const client = sources.client(connection)
-    if ((await listReassignments(client)).length > 0) return checkLater(connection, checkEveryMs)
-    const downBrokers = await removeThrottles(client, topics, brokers)
-    // No topic is throttled any more. Only the brokers that are down remain to be cleaned up.
-    saveResources(connection, new Set(), downBrokers)
-    if (downBrokers.size > 0) checkLater(connection, retryAfterMs)
+  return new ThrottleManager(sources)
+}
+
+class ThrottleManager implements ReplicationThrottles {
+  readonly #sources: ThrottleSources
+  readonly #store: ThrottleStore
+  /** The timer of each connection's next check. */
+  readonly #checkTimers = new Map<string, NodeJS.Timeout>()
+  /** The most recently queued action of each connection. */
+  readonly #lastActions = new Map<string, Promise<unknown>>()
+  #isStopped = false
+
+  constructor(sources: ThrottleSources) {
+    this.#sources = sources
+    this.#store = sources.memory
+    // Throttles may be left over from an earlier run of the app.
+    for (const connection of Object.keys(this.#store.read())) this.#scheduleCheck(connection, checkIntervalMs)
   }
 
-  async function set(connection: string, partitions: readonly MovingPartition[], bytesPerSecond: number, signal: AbortSignal) {
-    const client = sources.client(connection)
+  set(connection: string, partitions: readonly MovingPartition[], bytesPerSecond: number, signal: AbortSignal): Promise<void> {
+    const applying = this.#runInOrder(connection, () => this.#applyThrottles(connection, partitions, bytesPerSecond, signal))
+    return applying.finally(() => this.#scheduleCheck(connection, firstCheckAfterMs))
+  }
+
+  settle(connection: string): Promise<void> {
+    return this.#runInOrder(connection, () => this.#removeThrottlesIfIdle(connection))
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    for (const timer of this.#checkTimers.values()) clearTimeout(timer)
+  }
+
+  async #applyThrottles(connection: string, partitions: readonly MovingPartition[], bytesPerSecond: number, signal: AbortSignal) {
+    const client = this.#sources.client(connection)
     const replicasByTopic = throttledReplicas([...partitions, ...(await listMovingPartitions(client, signal))])
     // An empty list of topics fetches only the brokers.
     const { brokers } = await client.refresh([], { signal })
-    const before = readResources(connection)
+    const before = this.#readResources(connection)
     // The resources are saved first, so that they are cleaned up even if one of the following changes fails.
-    saveResources(
+    this.#saveResources(
       connection,
       new Set([...before.topics, ...replicasByTopic.keys()]),
       new Set([...before.brokers, ...brokers.keys()]),
@@ -97,17 +94,50 @@ export function createReplicationThrottles(sources: ThrottleSources): Replicatio
     for (const brokerId of brokers.keys()) await alter(client, 'broker', String(brokerId), rates, signal)
   }
 
-  // Throttles may be left over from an earlier run of the app.
-  for (const connection of Object.keys(store.read())) checkLater(connection, checkEveryMs)
-  return {
-    // Check later, because the reassignment starts only after this, and an immediate check would find nothing moving.
-    set: (connection, ...request) =>
-      runInOrder(connection, () => set(connection, ...request)).finally(() => checkLater(connection, retryAfterMs)),
-    settle: connection => runInOrder(connection, () => settle(connection)),
-    stop() {
-      isStopped = true
-      for (const timer of timers.values()) clearTimeout(timer)
-    },
+  /** Removes the throttles if no reassignment is running. If any of them have to stay for now, it schedules the next check. */
+  async #removeThrottlesIfIdle(connection: string): Promise<void> {
+    const { topics, brokers } = this.#readResources(connection)
+    if (topics.length === 0 && brokers.length === 0) return
+    const client = this.#sources.client(connection)
+    const isReassigning = (await listReassignments(client)).length > 0
+    if (isReassigning) return this.#scheduleCheck(connection, checkIntervalMs)
+    const downBrokers = await removeThrottles(client, topics, brokers)
+    // No topic is throttled any more. Only the brokers that are down remain to be cleaned up.
+    this.#saveResources(connection, new Set(), downBrokers)
+    if (downBrokers.size > 0) this.#scheduleCheck(connection, retryAfterMs)
+  }
+
+  /** A check is a call of `settle`, which is repeated if it fails. It replaces the check that was scheduled before. */
+  #scheduleCheck(connection: string, afterMs: number): void {
+    if (this.#isStopped) return
+    clearTimeout(this.#checkTimers.get(connection))
+    const timer = setTimeout(() => {
+      this.#checkTimers.delete(connection)
+      this.settle(connection).catch(() => this.#scheduleCheck(connection, retryAfterMs))
+    }, afterMs)
+    timer.unref()
+    this.#checkTimers.set(connection, timer)
+  }
+
+  /** Runs the actions of a connection one after another, whether or not they fail. */
+  #runInOrder(connection: string, action: () => Promise<void>): Promise<void> {
+    const previousAction = this.#lastActions.get(connection) ?? Promise.resolve()
+    const result = previousAction.then(action)
+    const resultWithoutError = result.catch(() => undefined)
+    this.#lastActions.set(connection, resultWithoutError)
+    return result
+  }
+
+  #readResources(connection: string): ThrottledResources[string] {
+    return this.#store.read()[connection] ?? { topics: [], brokers: [] }
+  }
+
+  /** Replaces the connection's entry in the store, or deletes it if nothing is throttled. */
+  #saveResources(connection: string, topics: ReadonlySet<string>, brokers: ReadonlySet<number>): void {
+    const { [connection]: _previousEntry, ...otherConnections } = this.#store.read()
+    const isEmpty = topics.size === 0 && brokers.size === 0
+    const entry = { topics: [...topics], brokers: [...brokers] }
+    this.#store.write(isEmpty ? otherConnections : { ...otherConnections, [connection]: entry })
   }
 }
 

@@ -1,6 +1,7 @@
 // The worker's handlers for moving records: produce, import, export, copy, slices and the replay of dead-letter records.
-// `context.sources` provides the Kafka client and the schemas of each connection. That pair is an `OpenSource`, here named `cluster`.
-// Short calls share one pair, from `sources.open`. A long job gets its own from `sources.run`, which also takes the client id to use.
+// Most handlers first get a `cluster`, which has the Kafka client and the schemas of the request's connection:
+// - A short call uses `sources.open`, whose client is shared by all short calls.
+// - A long job runs inside `runWithOwnClient`, so that it does not slow down the others.
 import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { ExportProgress } from '../../contract/views/transfer.ts'
@@ -35,7 +36,17 @@ interface TopicRequest {
   readonly topic: string
 }
 
-/** Runs a job, and streams the progress reports that it emits. A newer report replaces one that has not been read yet. */
+/** Streams the items of a long job, and closes the job's client when it has ended. */
+const runWithOwnClient = <Item>(
+  { sources }: WorkerContext,
+  connection: string,
+  job: (cluster: OpenSource) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void> => sources.run(connection, scanClientId, job)
+
+/**
+ * Runs a job, and streams the progress reports that it emits. A newer report replaces one that has not been read yet. The job's
+ * `runSignal` aborts if the call is cancelled, and also if the stream is no longer read.
+ */
 const streamProgress = <Progress>(
   signal: AbortSignal,
   job: (emit: (progress: Progress) => void, runSignal: AbortSignal) => Promise<void>,
@@ -62,7 +73,7 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
       return await checkRequest(check, request, Date.now())
     },
     'records.produceMany': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, async function* (cluster) {
+      runWithOwnClient(context, request.connection, async function* (cluster) {
         yield* produceRuns.start(cluster.client, request, signal, await openWriteCheck(request, cluster))
       }),
     // Commits or aborts the open transaction of a `records.produceMany` run.
@@ -71,7 +82,7 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
       return await Promise.resolve(null)
     },
     'transfer.export': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+      runWithOwnClient(context, request.connection, ({ client, schemas }) => {
         const { path, keys } = request
         const jobInput = { client, request, path, decoding: createRequestDecoding(context, request, schemas) }
         return streamProgress<ExportProgress>(signal, async (emit, runSignal) => {
@@ -92,7 +103,7 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
       return await previewImport({ client, request, path: request.path, timeZone, decoding, check, signal })
     },
     'transfer.import': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, async function* (cluster) {
+      runWithOwnClient(context, request.connection, async function* (cluster) {
         const { timeZone } = sources.get(request.connection)
         const jobInput = {
           client: cluster.client,
@@ -137,37 +148,50 @@ export function sliceCalls(context: WorkerContext): Partial<Handlers> {
 }
 
 /**
- * Handlers that read dead-letter records, and replay ("send") them to their original topic or to another one. A "reader" is the client,
- * the topic and the signal with which the records are read. A topic's "journal" is a file that lists the records that have been replayed.
+ * Handlers that read dead-letter records, and replay them to their original topic or to another one. The names of the calls say "send"
+ * for a replay. Each dead-letter topic has a journal, which is a file that lists the records that have been replayed.
  */
 export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   return {
-    // Checks whether a topic has dead-letter records. `inBackground` limits how much this may download from a remote cluster.
-    'deadLetters.probe': async ({ connection, topic }, { signal }) =>
-      await probeDeadLetters({ client: (await openSource(sources, { connection, inBackground: true })).client, topic, signal }),
-    'deadLetters.detail': async (request, { signal }) =>
-      await describeDeadLetter(await openReader(context, request, signal), request.letter),
-    'deadLetters.sent': async (request, { signal }) =>
-      (await openJournal(context, request.connection, await openReader(context, request, signal))).entries(),
+    // Checks whether a topic has dead-letter records.
+    async 'deadLetters.probe'({ connection, topic }, { signal }) {
+      // `inBackground` limits how much this may download from a remote cluster.
+      const { client } = await openSource(sources, { connection, inBackground: true })
+      return await probeDeadLetters({ client, topic, signal })
+    },
+    // Describes one record, whose id is `request.letter`.
+    async 'deadLetters.detail'(request, { signal }) {
+      const reader = await openReader(context, request, signal)
+      return await describeDeadLetter(reader, request.letter)
+    },
+    // Lists the earlier replays.
+    async 'deadLetters.sent'(request, { signal }) {
+      const reader = await openReader(context, request, signal)
+      const journal = await openJournal(context, request.connection, reader)
+      return journal.entries()
+    },
     'deadLetters.read': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+      runWithOwnClient(context, request.connection, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
-        // Each item carries records, so all items are streamed, and not just the newest.
+        // Unlike progress reports, each item carries records, so none may replace another.
         return streamEmitted(signal, async (emit, runSignal) => {
           const reader = { ...request, client, signal: runSignal }
+          // A record that is older than the first replay cannot be a replayed one that has failed again.
           const firstReplayAtMs = await findFirstReplayMs(context, request.connection, reader)
           await readDeadLetters({ ...reader, decoding, emit, firstReplayAtMs })
         })
       }),
+    // Works out what a replay would do. `writeSide` has what is needed to check the records against their target topic.
     async 'deadLetters.plan'(request, { signal }) {
       const reader = await openReader(context, request, signal)
-      const writeSide = describeWriteSide(context, request.connection, await sources.open(request.connection))
+      const cluster = await sources.open(request.connection)
+      const writeSide = describeWriteSide(context, request.connection, cluster)
       const journal = await openJournal(context, request.connection, reader)
       return await planReplay({ ...request, ...reader, writeSide, journal })
     },
     'deadLetters.send': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, async function* (cluster) {
+      runWithOwnClient(context, request.connection, async function* (cluster) {
         const { connection, topic } = request
         const { client } = cluster
         const writeSide = describeWriteSide(context, connection, cluster)
@@ -178,11 +202,13 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
   }
 }
 
+/** Returns what is needed to read a dead-letter topic with the shared client. */
 async function openReader({ sources }: WorkerContext, { connection, topic }: TopicRequest, signal: AbortSignal) {
   const { client } = await sources.open(connection)
   return { client, topic, signal }
 }
 
+/** The journal's file name depends on the topic's id, which `reader` is used to look up. */
 async function openJournal({ sources }: WorkerContext, connection: string, reader: DeadLetterReader): Promise<ReplayJournal> {
   const { sentLetters: journalFolder } = sources.get(connection)
   return new ReplayJournal(await journalPath(journalFolder, reader))

@@ -41,7 +41,8 @@ const connectTimeoutMs = 9_000
 export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, io: CommandIo): Promise<KafkaClient> {
   const options = { ...(await resolveClientOptions(choice, io)), ...choice.options }
   const pin = options.pin ?? (await resolvePin(choice, options.bootstrap, io))
-  const client = createClientOrFail({ ...options, pin, writeGuard }, io.clientEnv ?? (await createClientEnv(choice, io)))
+  const env = io.clientEnv ?? (await createClientEnv(choice, io))
+  const client = createClientOrFail({ ...options, pin, writeGuard }, env)
   try {
     await withTimeout(client.refresh(choice.topics, { timeoutMs: connectTimeoutMs }), options.bootstrap)
     // Fails if a broker advertises a localhost address at which another cluster is listening.
@@ -55,14 +56,27 @@ export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, 
   }
 }
 
+/**
+ * Returns the pin for a new client. A saved connection has its expected cluster id on disk. For any other address, the command's first
+ * client pins the cluster that it finds, and the later clients use the same pin.
+ */
 async function resolvePin({ saved, pins, followsAccepted = false }: ConnectionChoice, bootstrap: string, io: CommandIo) {
   const savedClusterPin = saved === undefined ? undefined : (await import('./client-settings.ts')).savedPin(saved, bootstrap, io)
   const key = JSON.stringify([saved, bootstrap])
-  const pin = pins?.get(key) ?? savedClusterPin ?? createInMemoryClusterPin('If this is intended, run the command again.')
-  pins?.set(key, pin)
-  if (savedClusterPin === undefined) return pin
-  // The saved connection provides the expected id. The addresses known to lead to another cluster are shared with the earlier clients.
-  return { ...savedClusterPin, mismatches: pin.mismatches, movesClients: followsAccepted }
+  let firstClientPin = pins?.get(key)
+  if (firstClientPin === undefined) {
+    // The text is the advice in the error message, should the address later lead to another cluster.
+    firstClientPin = savedClusterPin ?? createInMemoryClusterPin('If this is intended, run the command again.')
+    pins?.set(key, firstClientPin)
+  }
+  if (savedClusterPin === undefined) return firstClientPin
+  return {
+    ...savedClusterPin,
+    // The addresses that have led to another cluster. All clients share this list, so that none sends its credentials there again.
+    mismatches: firstClientPin.mismatches,
+    // Whether the client switches to another cluster when the id on disk changes.
+    movesClients: followsAccepted,
+  }
 }
 
 /** Returns an environment whose network uses the saved connection's tunnel. */

@@ -1,8 +1,11 @@
-// Extracts fields from a record's key or value straight from its bytes, without decoding all of it.
-// Callers first register the paths and the search texts ("needles") that they need. These are compiled into a walk: a function that goes
-// over the bytes of JSON, Avro or Protobuf once, and collects all of them. If a walk fails, the caller falls back to the full decoder.
-// An "envelope" is the prefix or header that names the schema of an Avro or Protobuf key or value.
-// Example: `slot = value.addPath(['total'])`, and then for each record: `if (value.read(record)) value.getValues(slot)` → [12.5].
+// Extracts fields from a record's key or value straight from its bytes, without decoding all of it. A caller first registers what it needs:
+//
+//   const slot = fields.value.addPath(['total'])
+//
+// All registrations are compiled into a walk, which is a function that goes over the bytes of JSON, Avro or Protobuf once. Then, for each
+// record, the caller runs the walk and takes the results. If the walk fails, the caller falls back to the full decoder.
+//
+//   if (fields.value.read(record)) fields.value.getValues(slot) // [12.5]
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { formatPath, type PathStep } from '../../shared/fields/field-path.ts'
 import type { SharedLayout } from '../../formats/decoders/decoder.ts'
@@ -37,24 +40,24 @@ const walkedBytesMax = 4_194_304
 
 /** The UI's record list shows a larger value in hex, instead of decoding it. */
 const decodedRowBytesMax = 65_536
-/** The record list detects a format from this many bytes. If a larger value has its envelope in a header, it may be mistaken for text. */
+/** The record list detects a format from this many bytes. If only a header names a larger value's schema, it may be mistaken for text. */
 const detectedRowBytesMax = 2_048
 
-/** A needle that could be one byte of a hex dump. */
+/** Matches a search text that could be one byte of a hex dump. */
 const hexByte = /^[\da-f]{1,2}$/
-/** Each needle is identified by one bit. A text that a walk cannot look for gets no bit. */
+/** Each search text (a "needle") is identified by one bit. A text that a walk cannot look for gets no bit. */
 const unusableNeedle = 0
 
 /** Takes the place of a walk that could not be compiled, so that compiling is not tried again. */
 const failingWalk: FieldWalk = () => false
 
 /**
- * Reads one part of each record: either its key or its value. A record is given as an object, or as a cursor that points at its bytes in
- * the batch. A `CursorRecord` is such a cursor with the interface of an object.
- * The last record that was passed in is the "current" one. Its envelope and its walk's results are kept, so that it is walked only once.
+ * Reads one part of each record: either its key or its value. A record can be passed in two forms: as an object, or as a cursor that points
+ * at its bytes in the batch, which saves a scan from allocating an object.
+ * Several callers may pass the same record in turn. So the last one is remembered as the current record, and is walked only once.
  */
 export class PartFields {
-  /** The prefix or header that names the Avro or Protobuf schema of the current record. Undefined if it has no known one. */
+  /** An envelope is the prefix or header that names an Avro or Protobuf schema. Undefined if the current record has no known one. */
   envelope: KnownEnvelope | undefined
   readonly #part: PayloadPart
   /** The topic's decoders and schemas. */
@@ -76,8 +79,7 @@ export class PartFields {
   #currentRecord: LogRecord | RecordCursor | undefined
   /** A cursor moves through its batch, so its byte position is needed to identify the record. */
   #currentRecordStart = -1
-  /** Undefined until the current record has been walked. */
-  #hasWalkSucceeded: boolean | undefined
+  #walkState: 'not tried' | 'succeeded' | 'failed' = 'not tried'
 
   constructor(part: PayloadPart, decoding: Decoding) {
     this.#part = part
@@ -110,20 +112,35 @@ export class PartFields {
 
   /** Walks the record's key or value. If this returns false, `getValues` and `mayContainWhenDecoded` must not be used for it. */
   read(record: LogRecord): boolean {
-    if (record instanceof CursorRecord) return this.#readAt(record.cursor)
-    if (record !== this.#currentRecord) {
-      const bytes = record[this.#part]
-      this.#currentRecord = record
-      this.envelope = bytes === null ? undefined : this.#shortcuts.findEnvelope(bytes, record.headers)
-      const isReadable = bytes !== null && (this.envelope !== undefined || this.#shouldWalkAsJson(bytes, record))
-      this.#hasWalkSucceeded = isReadable && this.#walk(bytes, 0, bytes.length)
-    }
-    return this.#hasWalkSucceeded === true
+    // A `CursorRecord` is only a cursor with the interface of an object.
+    return record instanceof CursorRecord ? this.#readCursor(record.cursor) : this.#readObject(record)
   }
 
-  /** Like `read`, but false unless the part is in a known envelope. */
+  /** Like `read`, but only for Avro and Protobuf. Returns false for a part without a known envelope, such as plain JSON. */
   readIfEnveloped(cursor: RecordCursor): boolean {
-    return this.findEnvelope(cursor) !== undefined && this.#readAt(cursor)
+    return this.findEnvelope(cursor) !== undefined && this.#readCursor(cursor)
+  }
+
+  #readObject(record: LogRecord): boolean {
+    if (record === this.#currentRecord) return this.#walkState === 'succeeded'
+    const bytes = record[this.#part]
+    this.#currentRecord = record
+    this.envelope = bytes === null ? undefined : this.#shortcuts.findEnvelope(bytes, record.headers)
+    const isReadable = bytes !== null && (this.envelope !== undefined || this.#shouldWalkAsJson(bytes, record))
+    const hasSucceeded = isReadable && this.#walk(bytes, 0, bytes.length)
+    this.#walkState = hasSucceeded ? 'succeeded' : 'failed'
+    return hasSucceeded
+  }
+
+  #readCursor(cursor: RecordCursor): boolean {
+    // If the cursor has moved to another record, this resets `#walkState`.
+    this.findEnvelope(cursor)
+    if (this.#walkState !== 'not tried') return this.#walkState === 'succeeded'
+    const from = this.#getPartStart(cursor)
+    const length = this.#getPartLength(cursor)
+    const hasSucceeded = length > 0 && this.#walk(cursor.bytes, from, from + length)
+    this.#walkState = hasSucceeded ? 'succeeded' : 'failed'
+    return hasSucceeded
   }
 
   /** Makes the record at the cursor the current one, and returns the envelope of its part. */
@@ -132,7 +149,7 @@ export class PartFields {
     const from = this.#getPartStart(cursor)
     this.#currentRecord = cursor
     this.#currentRecordStart = cursor.start
-    this.#hasWalkSucceeded = undefined
+    this.#walkState = 'not tried'
     const length = this.#getPartLength(cursor)
     this.envelope = this.#shortcuts.findEnvelopeInBatch(cursor, from, from + length)
     return this.envelope
@@ -197,16 +214,7 @@ export class PartFields {
     return this.#paths.length > 0 && !this.#decoding.isBinary(this.#part, bytes, record)
   }
 
-  /** Walks the record at the cursor, unless that has been tried already. */
-  #readAt(cursor: RecordCursor): boolean {
-    this.findEnvelope(cursor)
-    if (this.#hasWalkSucceeded !== undefined) return this.#hasWalkSucceeded
-    const from = this.#getPartStart(cursor)
-    const length = this.#getPartLength(cursor)
-    this.#hasWalkSucceeded = length > 0 && this.#walk(cursor.bytes, from, from + length)
-    return this.#hasWalkSucceeded
-  }
-
+  /** Runs the walk for the current envelope's schema, or the one for JSON if there is no envelope. Each is compiled on first use. */
   #walk(bytes: Uint8Array, from: number, to: number): boolean {
     const { envelope } = this
     const scan = this.#scan

@@ -29,27 +29,31 @@ export async function* watchTopicStorage(
   const changes = new Changes<ReplicaStorage>()
   const yieldToEventLoop = createYielder(signal)
   // Each iteration scans all replicas, until the signal aborts.
-  for (let hasScannedAll = false; ; hasScannedAll = true) {
+  for (let isFirstScan = true; ; isFirstScan = false) {
     const startedMs = performance.now()
     const { partitions } = await client.topic(topic, { signal })
-    const common = { partitionCount: partitions.length, reason: files === undefined ? noFilesReason(files) : null }
-    const takeItem = ({ isComplete }: { readonly isComplete: boolean }) => ({
-      ...common,
+    // There are no `files` if the brokers run on other machines. The items then have no replicas, and say why.
+    const reason = files === undefined ? noFilesReason(files) : null
+    // `isComplete` tells the UI that every replica has been read at least once. It stays true during the later scans.
+    const takeChanges = ({ isComplete }: { readonly isComplete: boolean }): TopicStorageItem => ({
+      partitionCount: partitions.length,
+      reason,
       asOfMs: nowMs(),
       replicas: changes.take(),
       isComplete,
     })
     if (files !== undefined) {
-      if (!hasScannedAll) yield takeItem({ isComplete: false })
+      // Nothing has been read yet, so this item has only the partition count.
+      if (isFirstScan) yield takeChanges({ isComplete: false })
       const settings = await retentionSettings(client, topic, signal)
       for await (const replica of scanReplicas(topic, partitions, { files, settings, nowMs })) {
         changes.add(`${replica.partition} ${replica.brokerId}`, replica)
         await yieldToEventLoop()
         // A slow scan sends partial results at intervals.
-        if (changes.isDue()) yield takeItem({ isComplete: hasScannedAll })
+        if (changes.isDue()) yield takeChanges({ isComplete: !isFirstScan })
       }
     }
-    yield takeItem({ isComplete: true })
+    yield takeChanges({ isComplete: true })
     // The longer a scan has taken, the longer the pause after it.
     await pause(pauseAfterMs(performance.now() - startedMs), undefined, { signal })
   }
@@ -74,7 +78,8 @@ async function* scanReplicas(
       ids.map((brokerId, index) => ({ partition, brokerId, isLeader: brokerId === leaderId || (leaderId < 0 && index === 0) })),
     )
     .sort((a, b) => Number(b.isLeader) - Number(a.isLeader) || a.partition - b.partition)
-  const runCountMax = Math.min(runsPerReplicaMax, Math.max(runsPerReplicaMin, Math.floor(runsMax / Math.max(1, replicas.length))))
+  const equalShareOfRuns = Math.floor(runsMax / Math.max(1, replicas.length))
+  const runCountMax = Math.min(runsPerReplicaMax, Math.max(runsPerReplicaMin, equalShareOfRuns))
   for (const replica of replicas) {
     const directory = files(replica.brokerId, topic, replica.partition)?.directory
     if (directory === undefined) {

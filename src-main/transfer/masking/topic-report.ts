@@ -1,10 +1,9 @@
 // Counts what masking (replacing private data with pseudonyms) did to one topic, and turns the counts into its report. The topic's
 // fields form a tree, with one `FieldNode` for each path, such as `value.email`. Each value of a field is either masked or kept as it is.
 //
-// The report also covers property names in JSON without a schema. In `{"visits": {"ada": 3}}`, `visits` names a field, but `ada` is data.
-// Masking guesses which is which. A field's name is kept, and the field becomes one of its object's `members`. Any other name counts as
-// a *map key*, and is usually replaced. The user can *review* names, by listing the real fields (`confirmedNames`) or by writing them in
-// masking rules. Once there is such a list, all unreviewed names are replaced too.
+// The report also covers property names, because in JSON without a schema they can be data too. In `{"visits": {"ada": 3}}`, `visits` is
+// a field name and must stay, but `ada` is a map key and must be replaced. Masking has to guess which is which, so the report points out
+// the guesses. The user can then review them, by confirming a list of the real field names or by writing them in masking rules.
 import type { Masking } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { SafeValues } from '../../contract/views/masking.ts'
@@ -49,7 +48,9 @@ export function createTopicReport(
   const keptPaths = listPaths(tally, field => field.kept > 0)
   const replacedPaths = listPaths(tally, field => field.masked > 0)
   const maskedNodes = tree.listNodes().filter(node => node.isMasked)
-  const { unreviewedNames, sharedNames } = findKeptNames(maskedNodes)
+  const unreviewedNames = findKeptNames(maskedNodes, isUnreviewed)
+  // These names look like data, and were kept only because most records have them.
+  const sharedNames = findKeptNames(maskedNodes, member => isUnreviewed(member) && member.isKeptForFrequency)
   const objectsWithReplacedNames = maskedNodes.filter(hasReplacedNames)
   return {
     topic: tree.topic,
@@ -79,19 +80,18 @@ function listPaths({ fields }: TopicTally, matches: (field: FieldTally) => boole
   return [...paths]
 }
 
+/** Whether the field occurs in the records, and only a guess says that its name is not data. */
+const isUnreviewed = (member: FieldNode): boolean => !member.isReviewed && member.stats.occurrences > 0
+
 /**
- * Returns the property names that are still in the output, although the user has not reviewed them (`unreviewedNames`). Some of them
- * look like data, and were kept only because most records have them, such as `200` in `{"statusCounts": {"200": 7}}` (`sharedNames`).
+ * Returns property names of these objects that are still in the output: the names of the matching fields (`members`), and all map keys
+ * that were kept. A map key is kept only if most records have it, such as `200` in `{"statusCounts": {"200": 7}}`.
  */
-function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<string>; sharedNames: Set<string> } {
+function findKeptNames(objects: readonly FieldNode[], matches: (member: FieldNode) => boolean): Set<string> {
   const members = objects.flatMap(node => [...node.members.values()])
-  const unreviewedMembers = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
-  const sharedMembers = unreviewedMembers.filter(member => member.isKeptForFrequency)
+  const fieldNames = members.filter(matches).map(member => member.name)
   const keptMapKeys = objects.flatMap(node => [...node.keptMapKeys])
-  return {
-    unreviewedNames: new Set([...unreviewedMembers.map(member => member.name), ...keptMapKeys]),
-    sharedNames: new Set([...sharedMembers.map(member => member.name), ...keptMapKeys]),
-  }
+  return new Set([...fieldNames, ...keptMapKeys])
 }
 
 /** Whether some property names of the object were taken to be data, and were masked as the keys of a map. */
@@ -112,14 +112,14 @@ function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason:
 
 /**
  * Returns why the kept values of a field look private, as a clause such as "it repeats value.email", or undefined if they don't.
- * Masking reads the topic twice, first to learn its fields and then to mask them. Either pass may have left such a clause as a `warning`.
+ * Masking reads the topic twice, first to learn its fields and then to mask them, and either pass may have left a `warning`.
  */
 function explainRisk(node: FieldNode, fieldTally: FieldTally): string | undefined {
-  const { stats: keptValueStats } = fieldTally
-  const { stats: firstPassStats } = node
-  return (
-    keptValueStats.warning ?? explainPrivateValues(fieldTally) ?? firstPassStats.warning ?? explainPrivateName(node, fieldTally)
-  )
+  // Only one reason is reported. The most direct evidence is that of the values which the second pass has really left unmasked.
+  const reasonFromKeptValues = fieldTally.stats.warning ?? explainPrivateValues(fieldTally)
+  if (reasonFromKeptValues !== undefined) return reasonFromKeptValues
+  const reasonFromFirstPass = node.stats.warning
+  return reasonFromFirstPass ?? explainPrivateName(node, fieldTally)
 }
 
 /** Checks whether enough of the kept values have a private form, such as that of an email address. */
@@ -144,13 +144,15 @@ function* warnAboutUnmaskable(topic: string, { placeholders, droppedKeys, plainT
     yield `Masked ${plural(plainTexts, 'value')} of ${topic} as plain text, because the structure is unknown. Parsing the result may fail.`
 }
 
+/** Warns that real field names may have been replaced. How that can happen depends on whether the user has confirmed a list of names. */
 function* warnAboutNames(tree: FieldTree, objectsWithReplacedNames: readonly FieldNode[]): Generator<string> {
   const { topic, recurringNames: frequentReplacedNames, confirmedNames } = tree
-  // `replacedNames` maps each name to the reason why it was replaced.
+  // With such a list, a name is replaced just for not being on it. `replacedNames` then gives `unconfirmed` as its reason.
   const hasUnconfirmedNames = (node: FieldNode) => [...node.replacedNames.values()].includes('unconfirmed')
   const paths = objectsWithReplacedNames.filter(hasUnconfirmedNames).map(node => node.path)
   if (paths.length > 0)
     yield `Names that are not confirmed were replaced, which includes any new fields: ${formatList(paths, listedPathsMax)}.`
+  // Without a list, a name that was guessed to be a map key is doubtful if many records have it.
   if (frequentReplacedNames.size > 0 && confirmedNames === undefined)
     yield `Replaced ${plural(frequentReplacedNames.size, 'name')} that many records of ${topic} have. If any is a field, review the names.`
 }

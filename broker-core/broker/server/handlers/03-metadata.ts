@@ -12,6 +12,7 @@ import { isTopicName } from '../topic-name.ts'
 
 type Request = RequestOf<typeof metadata>
 type Response = ResponseOf<typeof metadata>
+type RequestedTopics = NonNullable<Request['topics']>
 type TopicResponse = Response['topics'][number]
 
 export interface MetadataDeps {
@@ -33,57 +34,60 @@ export function metadataHandler(deps: MetadataDeps): Handler<typeof metadata> {
   return handler(metadata, (request, context) => {
     const image = deps.image()
     const topics = describeRequestedTopics(request, context, image)
-    const missing = topics
-      .filter(topic => topic.errorCode === unknownTopicCode && topic.name !== null)
-      .map(topic => topic.name ?? '')
-    const mayCreate = deps.createsTopics && request.allowAutoTopicCreation && missing.length > 0
+    const missingNames = topics.filter(topic => isUnknownTopic(topic) && topic.name !== null).map(topic => topic.name ?? '')
+    const mayCreate = deps.createsTopics && request.allowAutoTopicCreation && missingNames.length > 0
     if (!mayCreate) return buildResponse(deps, request, context, image, topics)
-    return deps.createTopics(missing).then(results => {
-      const updatedTopics = topics.map(topic =>
-        topic.errorCode === unknownTopicCode ? applyCreationResult(topic, results) : topic,
-      )
+    return deps.createTopics(missingNames).then(results => {
+      const updatedTopics = topics.map(topic => (isUnknownTopic(topic) ? applyCreationResult(topic, results) : topic))
       return buildResponse(deps, request, context, deps.image(), updatedTopics)
     })
   })
 }
 
 const unknownTopicCode = errorCode('UNKNOWN_TOPIC_OR_PARTITION')
+const isUnknownTopic = (topic: TopicResponse): boolean => topic.errorCode === unknownTopicCode
 
-/** As in Kafka, a request that has topic ids asks for those topics only. */
-export function namedTopics({ topics }: Request, { apiVersion }: RequestContext): NonNullable<Request['topics']> {
-  const withIds = apiVersion < 12 ? [] : (topics ?? []).filter(({ topicId }) => topicId !== zeroUuid)
-  return withIds.length > 0 ? withIds : (topics ?? [])
+/** Versions 10 and 11 already have a field for the topic id, but lookups by id are only supported from this version on. */
+const firstVersionWithIdLookup = 12
+/** If a leader lacks the client's listener, older versions get LEADER_NOT_AVAILABLE instead of LISTENER_NOT_FOUND. */
+const firstVersionWithListenerNotFound = 6
+
+/** Returns the topics that a request lists. As in Kafka, if any of them has an id, then those that have only a name are ignored. */
+export function namedTopics({ topics }: Request, { apiVersion }: RequestContext): RequestedTopics {
+  const listedTopics = topics ?? []
+  if (apiVersion < firstVersionWithIdLookup) return listedTopics
+  const topicsWithId = listedTopics.filter(({ topicId }) => topicId !== zeroUuid)
+  return topicsWithId.length > 0 ? topicsWithId : listedTopics
 }
 
 function describeRequestedTopics(request: Request, context: RequestContext, image: MetadataImage): TopicResponse[] {
+  const describe = (topic: TopicImage) => describeTopic(image, context, topic, request.includeTopicAuthorizedOperations)
+  // Version 0 has no null list, so it requests all topics with an empty one.
   const requestsAllTopics = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
-  const withOperations = request.includeTopicAuthorizedOperations
-  if (requestsAllTopics)
-    return [...image.topicsByName.values()].map(topic => describeTopic(image, context, topic, withOperations))
+  if (requestsAllTopics) return [...image.topicsByName.values()].map(describe)
+
+  const describeById = ({ name, topicId }: RequestedTopics[number]) => {
+    if (context.apiVersion < firstVersionWithIdLookup) return toTopicError(name ?? '', topicId, 'INVALID_REQUEST')
+    const topic = image.topicsById.get(topicId)
+    return topic === undefined ? toTopicError(null, topicId, 'UNKNOWN_TOPIC_ID') : describe(topic)
+  }
+  const describeByName = (name: string) => {
+    const topic = image.topicsByName.get(name)
+    if (topic !== undefined) return describe(topic)
+    return toTopicError(name, zeroUuid, isTopicName(name) ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION')
+  }
+  return removeDuplicates(namedTopics(request, context)).map(requested =>
+    requested.name !== null && requested.topicId === zeroUuid ? describeByName(requested.name) : describeById(requested),
+  )
+}
+
+function removeDuplicates(topics: RequestedTopics): RequestedTopics {
   const seen = new Set<string>()
-  const distinctTopics = namedTopics(request, context).filter(({ name, topicId }) => {
+  return topics.filter(({ name, topicId }) => {
     const key = `${topicId}:${name}`
     if (seen.has(key)) return false
     seen.add(key)
     return true
-  })
-  return distinctTopics.map(requested => {
-    const isById = requested.name === null || requested.topicId !== zeroUuid
-    // Versions 10 and 11 have a field for the topic id, but lookups by id are only supported from version 12 on.
-    if (isById && context.apiVersion < 12) return toTopicError(requested.name ?? '', requested.topicId, 'INVALID_REQUEST')
-    if (isById || requested.name === null) {
-      const topic = image.topicsById.get(requested.topicId)
-      return topic === undefined
-        ? toTopicError(null, requested.topicId, 'UNKNOWN_TOPIC_ID')
-        : describeTopic(image, context, topic, withOperations)
-    }
-    const topic = image.topicsByName.get(requested.name)
-    if (topic !== undefined) return describeTopic(image, context, topic, withOperations)
-    return toTopicError(
-      requested.name,
-      zeroUuid,
-      isTopicName(requested.name) ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION',
-    )
   })
 }
 
@@ -115,7 +119,7 @@ function findLeaderError(image: MetadataImage, context: RequestContext, partitio
   if (partition.leader < 0 || leader === undefined || leader.fenced) return 'LEADER_NOT_AVAILABLE'
   const isReachable = leader.endpoints.some(endpoint => endpoint.listener === context.listener)
   if (isReachable) return 'NONE'
-  return context.apiVersion >= 6 ? 'LISTENER_NOT_FOUND' : 'LEADER_NOT_AVAILABLE'
+  return context.apiVersion >= firstVersionWithListenerNotFound ? 'LISTENER_NOT_FOUND' : 'LEADER_NOT_AVAILABLE'
 }
 
 function toTopicError(name: string | null, topicId: string, error: KafkaErrorName): TopicResponse {

@@ -1,14 +1,13 @@
 // A scenario runs the user's application with faults, and compares its result with that of fault-free runs. This file builds the failed
-// verdict for missing or duplicated entries, and traces them to input records or produce requests where it can.
-// A *part* of a result is one output topic, or the output of the user's --result command, and its *entries* are the records or lines.
-// In an *aggregate* part, such as a running total, only the last entry of each key counts. An entry whose numbers are too high is also
-// classified as `duplicated`, and one with other wrong values as `missing`.
+// verdict if something is missing or duplicated, and names the likely bug where it can.
 // Example: "3 of 400 records in payments are missing or changed, first for orders-0 at offset 17."
+// A result has one *part* for each output topic, and one for the output of the user's --result command. A part's *entries* are its records
+// or lines. If the part is an aggregate, such as a running total, its entries are the last records of each key.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { formatFullList } from '../scenario.ts'
 import { explainAttempts, explainInputs } from '../verdicts/explain.ts'
-import { likelyBugs } from '../verdicts/likely-bugs.ts'
+import { type LikelyBug, likelyBugs } from '../verdicts/likely-bugs.ts'
 import {
   describePosition,
   type Evidence,
@@ -36,45 +35,54 @@ export const describeAffected = ({ length }: Entries, part: ExpectedPart): strin
   `${formatCount(length)} of ${formatEntryCount(part.entries.length, part)} in ${part.name} ${isOrAre(length)}`
 
 interface WrongEntries {
+  /**
+   * An entry with wrong values has one of these problems too. It counts as `duplicated` if its numbers are too high, because that is what
+   * processing an input twice does to a total. With other wrong values, it counts as `missing`.
+   */
   readonly problem: 'missing' | 'duplicated'
   readonly part: ExpectedPart
   readonly entries: Entries
 }
 
 /**
- * Returns the failed verdict: a sentence for the user (in its field `evidence`) and, if possible, an `explanation` with the likely bug.
- * `run` is what was recorded about the run: its result, the topics' logs and the clients' requests (`history`). `inputTopic` is undefined
- * for an application that only produces.
+ * Returns the failed verdict, with an `explanation` of the likely bug if one can be found. `run` is what was recorded about the run: its
+ * result, the topics' logs and the clients' requests (`history`). `inputTopic` is undefined for an application that only produces.
  */
 export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | undefined, run: Evidence): ScenarioVerdict {
   const { problem, part, entries } = wrongEntries
   const changedFields = findChangedFields(part, entries, listEntries(run.result, part.name))
   const sentence = `${describeAffected(entries, part)} ${describeProblem(wrongEntries, changedFields)}`
   const pendingEntryCount = entries.length
-  const verdict = {
-    // The failure is not final yet: missing entries may still arrive, and an aggregate may be between two updates.
-    ...provisional(failed(`${sentence}.`), pendingEntryCount),
-    // Until it has finished its work, a correct application that is merely slow has missing entries too.
-    mayBeTimeout: problem === 'missing' && !hasFinishedWork(inputTopic, run),
-  }
+  // Until it has finished its work, a correct application that is merely slow has missing entries too.
+  const mayBeTimeout = problem === 'missing' && !hasFinishedWork(inputTopic, run)
+  // The failure is provisional, because missing entries may still arrive, and an aggregate may be between two updates.
+  const verdict = { ...provisional(failed(`${sentence}.`), pendingEntryCount), mayBeTimeout }
+
+  // The explanation comes from one of three sources: the produce requests, the wrong numbers themselves, or the input records.
   if (inputTopic === undefined) return { ...verdict, ...explainProducer(wrongEntries, run) }
 
-  // Numbers that are too high show that input was counted twice. If the input has aborted records, they show nothing, because the
-  // application may have counted those instead.
-  const isTooHigh = problem === 'duplicated' && changedFields.length > 0
-  const hasAbortedInput = listLoggedRecords(run.logs, 'aborted', inputTopic).length > 0
-  if (isTooHigh && !hasAbortedInput) return { ...verdict, explanation: { records: [], ...likelyBugs.countedTwice } }
+  const areNumbersTooHigh = problem === 'duplicated' && changedFields.length > 0
+  // Numbers that are too high prove nothing if the input has aborted records, because the application may have counted those.
+  const wasInputCountedTwice = areNumbersTooHigh && !hasAbortedRecords(inputTopic, run)
+  if (wasInputCountedTwice) return { ...verdict, explanation: explainWithoutRecords(likelyBugs.countedTwice) }
 
   const trace = traceToInputs(wrongEntries, inputTopic, run)
   if (trace === undefined) return verdict
+  const sentenceWithPosition = `${sentence}, first for ${trace.firstPosition}.`
   return {
     ...verdict,
-    evidence: `${sentence}, first for ${trace.firstPosition}.`,
+    // A verdict's `evidence` is its sentence for the user.
+    evidence: sentenceWithPosition,
     explanation: trace.explanation,
     // A committed input is not delivered again, so waiting longer would not bring its output.
-    mayBeTimeout: verdict.mayBeTimeout && !trace.hasCommittedInput,
+    mayBeTimeout: mayBeTimeout && !trace.hasCommittedInput,
   }
 }
+
+const hasAbortedRecords = (topic: string, run: Evidence): boolean => listLoggedRecords(run.logs, 'aborted', topic).length > 0
+
+/** An explanation usually also shows what happened to a few example records. This one only names the bug. */
+const explainWithoutRecords = (bug: LikelyBug) => ({ records: [], ...bug })
 
 /** Whether no more output can be expected: all input offsets have been committed, or an application without input has exited. */
 const hasFinishedWork = (inputTopic: string | undefined, run: Evidence): boolean =>
@@ -93,7 +101,7 @@ function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, run: Evid
   // The lines of the --result command are in no topic, so there are no produce requests to show for them.
   const outputTopic = part.name === resultCommandPartName ? '' : part.name
   const explanation = explainInputs(problem, inputsToExplain, run, outputTopic)
-  // If an output with the input's id exists, the entry is not missing but has other values.
+  // If an output with the input's id exists, the entry is not missing but has other values. That bug replaces the diagnosed one.
   const hasChangedOutput = problem === 'missing' && firstInput.hasOutputWithSameId
   return {
     firstPosition: describePosition(firstInput.log, firstInput.record.offset),
@@ -137,7 +145,7 @@ function explainProducer({ problem, entries }: WrongEntries, run: Evidence): Pic
     // No attempt reached a broker. If a fault has hit the application itself, the application probably exited without flushing.
     const wasApplicationDisrupted = run.disruptions.some(it => it.planned?.application !== undefined)
     return problem === 'missing' && wasApplicationDisrupted
-      ? { explanation: { records: [], ...likelyBugs.exitWithoutFlush } }
+      ? { explanation: explainWithoutRecords(likelyBugs.exitWithoutFlush) }
       : {}
   }
   if (problem === 'duplicated') return { explanation: explainAttempts(problem, attempts, run) }

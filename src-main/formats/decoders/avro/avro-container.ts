@@ -45,11 +45,12 @@ export const avroContainer: Decoder = {
 function decodeToJson(bytes: Uint8Array, bytesMax: number, charsMax: number): string {
   if (!isContainer(bytes)) throw new DecodeError('not an Avro container file, and no schema is known for these bytes')
   const records: string[] = []
-  let chars = 0
+  let previousChars = 0
   for (const record of decodeRecords(bytes, bytesMax)) {
     records.push(record)
-    if (chars > charsMax) break
-    chars += record.length
+    // This stops one record after the limit. Otherwise, a long first record would be taken for the only one, and be shown without `[`.
+    if (previousChars > charsMax) break
+    previousChars += record.length
   }
   return records.length === 1 ? (records[0] as string) : `[${records.join(',')}]`
 }

@@ -1,6 +1,6 @@
-// Looks for the record that has made a consumer of the local cluster fail. A *stop* is an offset at which a consumer is stuck, keeps
-// retrying, or has disconnected. The inspector reads the records around each stop, and looks for an *odd* one: its format differs from
-// that of its neighbours, or contradicts its schema.
+// Looks for the poison pill that has made a consumer of the local cluster fail. A `Stop` is an offset at which a consumer is stuck, keeps
+// retrying, or has disconnected. The inspector reads the records around each stop, and looks for an `OddRecord`: one whose format differs
+// from that of its neighbours, or contradicts its schema.
 // Example: a group keeps retrying offset 42, which is plain text among Avro records. After `inspect`, `at` returns that record.
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { once } from '../../../base/once.ts'
@@ -22,7 +22,7 @@ export interface RecordSources {
 
 interface Inspection {
   readonly startedMs: number
-  readonly done: Promise<unknown>
+  done: Promise<unknown>
   /** Holds the previous inspection's result until this one is `done`. */
   oddRecord: OddRecord | undefined
 }
@@ -33,10 +33,10 @@ type OpenReader = () => ReturnType<typeof openFormatReader>
 /** How many records are read on each side of a stop. */
 const recordsBefore = 10
 const recordsAfter = 200
-/** One call inspects at most this many stops, and the others take turns. Callers list the most important ones first. */
-const stopsAtOnce = 24
-/** How long a result is reused. With more stops, it is reused for longer, so that the load stays the same. */
-const freshMs = 10_000
+/** One call of `inspect` reads the records of at most this many stops. Callers list the most important ones first. */
+const stopsPerCall = 24
+/** How long a result is reused, as long as one call can inspect all stops. */
+const resultMaxAgeMs = 10_000
 /** The cache keeps this many results for each current stop, but at least `resultsKeptMin`. */
 const resultsKeptPerStop = 4
 const resultsKeptMin = 1_000
@@ -69,6 +69,7 @@ export class RecordInspector implements OddRecords {
     // The user can inject a fault such as "fail the next 3 fetches". The inspector's own fetches must not use it up.
     const hasActiveFault = this.#host.faults.list().some(it => it.ended === null)
     if (hasActiveFault) return
+    // The inspections of one call share a reader, which is opened only if one of them runs.
     const openReader = once(async () => {
       const formats = await import('../records/record-formats.ts')
       return await formats.openFormatReader(this.#sources.registry())
@@ -78,36 +79,37 @@ export class RecordInspector implements OddRecords {
     // `setNewest` adds an entry, and evicts the oldest beyond `cacheSize`.
     for (const stop of this.#listDue(distinctStops))
       setNewest(this.#inspections, toStopKey(stop), this.#startInspection(stop, openReader), cacheSize)
-    const pending = distinctStops.flatMap(stop => this.#inspections.get(toStopKey(stop))?.done ?? [])
-    await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
+    // This also waits for inspections that an earlier call has started, and that are still running.
+    const completions = distinctStops.flatMap(stop => this.#inspections.get(toStopKey(stop))?.done ?? [])
+    await resultWithin(this.#time.timers, withinMs, Promise.all(completions))
   }
 
-  /** If the records cannot be read, the previous result is kept. */
   #startInspection(stop: Stop, openReader: OpenReader): Inspection {
-    const inspection: Inspection = {
-      startedMs: this.#time.clock.nowMs(),
-      oddRecord: this.at(stop),
-      done: this.#examine(stop, openReader).then(
-        oddRecord => {
-          inspection.oddRecord = oddRecord
-        },
-        () => undefined,
-      ),
+    const inspection: Inspection = { startedMs: this.#time.clock.nowMs(), oddRecord: this.at(stop), done: Promise.resolve() }
+    const storeResult = (oddRecord: OddRecord | undefined) => {
+      inspection.oddRecord = oddRecord
     }
+    const keepPreviousResult = () => undefined
+    inspection.done = this.#examine(stop, openReader).then(storeResult, keepPreviousResult)
     return inspection
   }
 
-  /** Stops that were never inspected come first, then those with the oldest results. */
+  /** Chooses the stops for this call: first those that were never inspected, then those with the oldest results. */
   #listDue(stops: readonly Stop[]): Stop[] {
-    const callsToInspectAll = Math.ceil(stops.length / stopsAtOnce)
-    const maxAgeMs = freshMs * callsToInspectAll
+    // With more stops, each result is reused for longer, so that the load stays the same. 48 stops are inspected every 20 s, for example.
+    const callsToInspectAll = Math.ceil(stops.length / stopsPerCall)
+    const maxAgeMs = resultMaxAgeMs * callsToInspectAll
     const nowMs = this.#time.clock.nowMs()
-    const findInspectedMs = (stop: Stop) => this.#inspections.get(toStopKey(stop))?.startedMs ?? neverInspectedMs
+    const measureAgeMs = (stop: Stop) => {
+      const inspectedMs = this.#inspections.get(toStopKey(stop))?.startedMs ?? neverInspectedMs
+      // The absolute value lets a result expire even if the wall clock has been set back.
+      return Math.abs(nowMs - inspectedMs)
+    }
     return stops
-      .map(stop => ({ stop, ageMs: Math.abs(nowMs - findInspectedMs(stop)) }))
+      .map(stop => ({ stop, ageMs: measureAgeMs(stop) }))
       .filter(({ ageMs }) => ageMs >= maxAgeMs)
       .sort((one, other) => other.ageMs - one.ageMs)
-      .slice(0, stopsAtOnce)
+      .slice(0, stopsPerCall)
       .map(({ stop }) => stop)
   }
 
@@ -122,6 +124,7 @@ export class RecordInspector implements OddRecords {
       read(offset - recordsBefore, recordsBefore),
       read(offset, recordsAfter),
     ])
+    // The first read can run past the stop, for example near the start of the partition. Its overlap with the second read is dropped.
     const records = [...earlierRecords.filter(it => it.offset < offset), ...laterRecords].filter(isIntactDataRecord)
     const { registry: registryTraffic } = this.#host.traffic
     const failedRegistryRequests = registryTraffic.activity('all', this.#time.clock.nowMs())

@@ -1,11 +1,8 @@
-// Reports records that nobody is consuming: in a group without members, or in partitions that no member is assigned.
-// A group without members is not necessarily stopped. A standalone consumer commits without joining it, as after `assign()`.
-// Only brokers whose client activity we observe can show such a consumer (`hasStandaloneConsumer`). Otherwise, there is only `progress`:
-// the commits and new records that polling the offsets has revealed.
+// Reports records that nobody is consuming: in a group without members (`checkStopped`), or in partitions that no member is assigned
+// (`checkUnassigned`). Each check returns drafts of findings for the user.
 //
-// Each check returns drafts of findings for the user. A partition's `stalledMs` is how long its records have been waiting for a commit.
-// `context.unassigned` has the partitions that no member owns, and the interval at which they are usually committed. In an empty group,
-// those are all partitions. `overdueAfterMs` derives from that interval how long records may wait.
+// A group without members is not necessarily stopped, because a standalone consumer commits without joining it, as after `assign()`.
+// The local cluster's brokers see such a consumer directly. On a remote cluster, it only shows in the committed offsets that we poll.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -20,49 +17,64 @@ import { describeBacklog } from './lag-text.ts'
 const unassignedMinMs = 10_000
 /** A topic counts as active for this long after its last record. */
 const topicActiveMs = 300_000
+/** A single commit does not prove that there is a consumer, because it may just be an offset reset. */
+const commitsProvingConsumer = 2
 
-/** The first member that joins a group sets its protocol type. */
-const hasNeverHadMembers = ({ detail }: GroupContext): boolean => detail.summary.protocolType === ''
+/** Reports a group whose consumers have stopped, but only if its topics still receive records: clusters are full of abandoned groups. */
+export function checkStopped(context: ContextWithTrend): Draft[] {
+  const mayHaveConsumer = context.members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context)
+  if (mayHaveConsumer) return []
+  // A group that never had a member may belong to a standalone consumer that commits rarely, so it gets more time.
+  const limitMs = hasNeverHadMembers(context) ? computeStandaloneLimitMs(context) : minStallThresholdMs
+  // `stalledMs` is how long a partition's records have been waiting for a commit.
+  const stalledPartitions = context.partitions.filter(it => it.stalledMs >= limitMs)
+  return hasRecentRecords(context, stalledPartitions) ? [describeStopped(context)] : []
+}
 
-const isProducedTo = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
-  partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < topicActiveMs)
-
-/**
- * Whether a standalone consumer is committing for the group. If the brokers show no such consumer, the last commit must be recent, and
- * there must have been at least two, because a single one may just be an offset reset.
- */
+/** For a group without members: whether there is evidence of a standalone consumer, and its commits are on time. */
 export function commitsWithoutMembers(context: GroupContext): boolean {
-  const { detail, hasStandaloneConsumer, nowMs, partitions, progress, unassigned } = context
-  if (hasStandaloneConsumer) return !isCommitOverdue(context)
-  if (isShareGroup(detail.summary) || progress.commits < 2) return false
+  const { hasStandaloneConsumer: isConsumerSeenByBrokers } = context
+  return isConsumerSeenByBrokers ? !isCommitOverdue(context) : hasPolledRecentCommits(context)
+}
+
+/** Whether polling the group's offsets has revealed repeated commits, the last of which was recent. */
+function hasPolledRecentCommits({ detail, nowMs, partitions, progress, unassigned }: GroupContext): boolean {
+  // A share group has no standalone consumers.
+  if (isShareGroup(detail.summary) || progress.commits < commitsProvingConsumer) return false
   const recentWithinMs = overdueForIntervalMs(unassigned.commitIntervalMs)
   return partitions.some(it => nowMs - (it.progress?.lastCommitMs ?? 0) < recentWithinMs)
 }
 
-const isCommitOverdue = ({ partitions, unassigned }: GroupContext): boolean =>
-  partitions.some(it => it.stalledMs >= overdueAfterMs(unassigned))
-
 /**
- * Whether a group without members may belong to a job that commits rarely, such as Flink between two checkpoints. On a remote
- * cluster, which shows no client activity, that looks the same as an abandoned group.
+ * For a group without members: whether a standalone consumer cannot be ruled out yet, even without such evidence. A job that commits
+ * rarely, such as Flink between two checkpoints, looks the same as an abandoned group until its next commit is overdue.
  */
 export function mayBeBetweenCommits(context: GroupContext): boolean {
   const { clientActivity, detail, progress } = context
-  const hasSeenCommits = progress.commits > 0
-  const mayBeStandalone = hasNeverHadMembers(context) || hasSeenCommits
-  const areClientsUnobserved = clientActivity === undefined
-  return areClientsUnobserved && mayBeStandalone && !isShareGroup(detail.summary) && !isCommitOverdue(context)
+  const wouldBrokersSeeConsumer = clientActivity !== undefined
+  if (wouldBrokersSeeConsumer || isShareGroup(detail.summary)) return false
+  const hasPolledAnyCommit = progress.commits > 0
+  const mayBeStandalone = hasNeverHadMembers(context) || hasPolledAnyCommit
+  return mayBeStandalone && !isCommitOverdue(context)
 }
 
-/** Reports a group whose consumers have stopped, but only if its topics still receive records: clusters are full of abandoned groups. */
-export function checkStopped(context: ContextWithTrend): Draft[] {
-  const { partitions, members, unassigned } = context
-  if (members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context)) return []
-  // A group that never had a member may belong to an application that commits rarely.
-  const limitMs = hasNeverHadMembers(context) ? overdueAfterMs(unassigned) : minStallThresholdMs
-  const stalled = partitions.filter(it => it.stalledMs >= limitMs)
-  return isProducedTo(context, stalled) ? [describeStopped(context)] : []
+/** The first member that joins a group sets its protocol type. */
+const hasNeverHadMembers = ({ detail }: GroupContext): boolean => detail.summary.protocolType === ''
+
+/**
+ * How long records may wait for a standalone consumer's commit, going by its usual commit interval. `unassigned` describes the partitions
+ * that no member owns, which in a group without members are all of them.
+ */
+const computeStandaloneLimitMs = ({ unassigned }: GroupContext): number => overdueAfterMs(unassigned)
+
+function isCommitOverdue(context: GroupContext): boolean {
+  const limitMs = computeStandaloneLimitMs(context)
+  return context.partitions.some(it => it.stalledMs >= limitMs)
 }
+
+/** Whether a record was recently produced to any of these partitions. */
+const hasRecentRecords = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
+  partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < topicActiveMs)
 
 function describeStopped(context: ContextWithTrend): Draft {
   const { hasStandaloneConsumer, name, produceRate, trend } = context
@@ -105,7 +117,7 @@ export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs):
     groupDraft(context, {
       id: 'partition-unassigned',
       role: 'symptom',
-      level: isProducedTo(context, unconsumedPartitions) ? 'risk' : 'hint',
+      level: hasRecentRecords(context, unconsumedPartitions) ? 'risk' : 'hint',
       harmless: 'This is harmless if the group has unsubscribed on purpose.',
       topics: distinct(unconsumedPartitions.map(it => it.topic)),
       sentence: `No member of ${context.name} is assigned ${nameOrCount(names, 'partition')}.`,

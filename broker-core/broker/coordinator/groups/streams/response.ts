@@ -40,15 +40,16 @@ export const acceptLeave = ({ memberId, memberEpoch }: StreamsHeartbeat): Stream
   missingTopics: [],
 })
 
+/** Version 1 adds the field `topologyDescriptionRequired` and the status MISSING_CLIENT_TAGS. */
+const hasVersion1 = ({ caller }: StreamsHeartbeat): boolean => caller.apiVersion >= 1
+
+const isJoining = ({ memberEpoch }: StreamsHeartbeat): boolean => memberEpoch === joinEpoch
+
 /** Builds the response to a successful heartbeat. It includes the tasks and the endpoints only if the member may lack them (STR-08). */
 export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, context: GroupContext): StreamsHeartbeatReply {
-  const { group, member, before, reported } = outcome
-  const isJoining = request.memberEpoch === joinEpoch
-  const hasAssignmentChanged = before === undefined || !haveSamePartitions(before.assigned, member.assigned)
-  // A client reports its tasks after a failed heartbeat. The response that it missed may have changed its assignment.
-  const reportsOtherTasks = reported !== null && !reportsExactly(reported, member.assigned)
-  // The coordinator asks for a description of the topology when a member joins, and until it has stored or rejected one.
-  const lacksDescription = isJoining || (group.description === undefined && !group.isDescriptionRejected)
+  const { group, member } = outcome
+  // The group's endpoint epoch increases whenever a member's endpoint, or the partitions behind it, change.
+  const hasCurrentEndpoints = request.endpointInformationEpoch === group.endpointEpoch
   const response: Response = {
     ...streamsGroupHeartbeat.response.zero,
     memberId: member.memberId,
@@ -57,16 +58,36 @@ export function acceptHeartbeat(request: StreamsHeartbeat, outcome: Outcome, con
     taskOffsetIntervalMs: streamsSetting(context, group.groupId, 'task.offset.interval.ms'),
     acceptableRecoveryLag: streamsSetting(context, group.groupId, 'acceptable.recovery.lag'),
     status: listStatuses(request, outcome, context),
-    ...(isJoining || hasAssignmentChanged || reportsOtherTasks ? listTasks(member.assigned) : {}),
-    topologyDescriptionRequired:
-      request.caller.apiVersion >= 1 && lacksDescription && member.topologyEpoch === outcome.topology.epoch,
+    // This adds the three lists of active, standby and warm-up tasks.
+    ...(mayLackTasks(request, outcome) ? listTasks(member.assigned) : {}),
+    topologyDescriptionRequired: shouldRequestDescription(request, outcome),
     endpointInformationEpoch: group.endpointEpoch,
-    partitionsByUserEndpoint: request.endpointInformationEpoch === group.endpointEpoch ? null : listEndpoints(outcome, context),
+    partitionsByUserEndpoint: hasCurrentEndpoints ? null : listEndpoints(outcome, context),
   }
+  // The request handler creates the internal topics that are missing.
   return { response, missingTopics: outcome.resolved.missingTopics, topology: outcome.topology }
 }
 
-function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: GroupContext): Status[] {
+/** Whether the member may not know its current tasks. They are stored like partitions, so the comparisons for partitions apply. */
+function mayLackTasks(request: StreamsHeartbeat, { member, before, reported }: Outcome): boolean {
+  const hasAssignmentChanged = before === undefined || !haveSamePartitions(before.assigned, member.assigned)
+  // A client reports its tasks after a failed heartbeat. The response that it missed may have changed its assignment.
+  const reportsOtherTasks = reported !== null && !reportsExactly(reported, member.assigned)
+  return isJoining(request) || hasAssignmentChanged || reportsOtherTasks
+}
+
+/**
+ * Whether the member should send a description of its topology. A joining member is always asked for one. The others are asked until the
+ * coordinator has stored a description, or has rejected one as too large.
+ */
+function shouldRequestDescription(request: StreamsHeartbeat, { group, member, topology }: Outcome): boolean {
+  const hasCurrentTopology = member.topologyEpoch === topology.epoch
+  if (!hasVersion1(request) || !hasCurrentTopology) return false
+  const isAwaitingDescription = group.description === undefined && !group.isDescriptionRejected
+  return isJoining(request) || isAwaitingDescription
+}
+
+function listStatuses(request: StreamsHeartbeat, outcome: Outcome, context: GroupContext): Status[] {
   const { group, member, topology, delayedBy } = outcome
   const { problem } = outcome.resolved
   const statuses: Status[] = []
@@ -75,12 +96,12 @@ function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: G
   if (member.topologyEpoch < topology.epoch)
     add('STALE_TOPOLOGY', `The member has topology epoch ${member.topologyEpoch}, but the group has ${topology.epoch}.`)
   if (delayedBy !== undefined) add('ASSIGNMENT_DELAYED', `The assignment is waiting for ${delayedBy}.`)
-  // INVALID is not one of the protocol's status codes.
+  // The protocol has no status code for an invalid topology, only the error STREAMS_INVALID_TOPOLOGY.
   if (problem !== undefined && problem.status !== 'INVALID') add(problem.status, problem.detail)
   if (group.shutdownMemberId !== undefined)
     add('SHUTDOWN_APPLICATION', `Member ${group.shutdownMemberId.slice(0, 200)} requested the shutdown of the application.`)
   const missingTags = listRequiredTags(context, group.groupId).filter(tag => !member.clientTags.some(({ key }) => key === tag))
-  if (missingTags.length > 0 && caller.apiVersion >= 1)
+  if (missingTags.length > 0 && hasVersion1(request))
     add('MISSING_CLIENT_TAGS', `The group requires the settings ${summarize(missingTags.map(tag => `client.tag.${tag}`))}.`)
   return statuses
 }
@@ -88,6 +109,7 @@ function listStatuses({ caller }: StreamsHeartbeat, outcome: Outcome, context: G
 /** For interactive queries, returns the input partitions of each member that has an `application.server`. */
 function listEndpoints({ group, topology }: Outcome, { metadata }: GroupContext): Response['partitionsByUserEndpoint'] {
   const inputs = new Map(topology.subtopologies.map(it => [it.subtopologyId, listInputTopics(it)]))
+  // A task consumes the partition with its number from each input topic, unless that topic has too few partitions.
   const listPartitions = ({ subtopologyId, partitions }: TaskIds) =>
     (inputs.get(subtopologyId) ?? []).map(topic => {
       const count = metadata.topic(topic)?.partitionCount ?? 0
