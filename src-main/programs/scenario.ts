@@ -36,35 +36,43 @@ function print(text: string): Promise<0> {
   return new Promise(resolve => process.stdout.write(text, () => resolve(0)))
 }
 
+/** Performs the action that the user has chosen, and returns the exit status. */
 async function run(options: ScenarioOptions): Promise<number> {
-  const { action, file, reportFile, junitFile } = options
-  if (action === 'list')
-    return await print(
-      shippedViews()
-        .map(it => `${it.name.padEnd(28)}${it.guarantee.padEnd(16)}${it.title}\n`)
-        .join(''),
-    )
+  const { action, file } = options
+  if (action === 'list') return await print(formatShippedScenarios())
   // "all" selects the suite, unless a file has that name.
   const isSuite = file === 'all' && statSync(file, { throwIfNoEntry: false })?.isFile() !== true
-  const sources = (isSuite ? shippedViews() : [loadSource(file)]).map(it => ({
-    ...it,
-    text: renameInScenario(it.text, options.names),
-  }))
+  const originalSources = isSuite ? shippedViews() : [loadSource(file)]
+  // The scenarios use example names for the topics and the group. The user can replace them with those of the application.
+  const sources = originalSources.map(it => ({ ...it, text: renameInScenario(it.text, options.names) }))
   if (action === 'print') return await print(sources.map(it => it.text).join('---\n'))
   // Without --guarantee, the suite checks at-least-once, and a single scenario checks the guarantee that it declares.
   const guarantee = options.guarantee ?? (isSuite ? 'at-least-once' : undefined)
   const scenarios = sources.flatMap(it => parseScenario(it, { ...options, guarantee }) ?? [])
-  if (scenarios.length < sources.length) return exitStatuses.unknown
+  const isAnyInvalid = scenarios.length < sources.length
+  if (isAnyInvalid) return exitStatuses.unknown
   if (action === 'check') return await print(scenarios.map(it => `"${toOneLine(it.scenario.title)}" is valid.\n`).join(''))
+  return await runAndReport(scenarios, options, isSuite)
+}
+
+function formatShippedScenarios(): string {
+  return shippedViews()
+    .map(it => `${it.name.padEnd(28)}${it.guarantee.padEnd(16)}${it.title}\n`)
+    .join('')
+}
+
+async function runAndReport(scenarios: RenamableScenario[], options: ScenarioOptions, isSuite: boolean): Promise<number> {
+  const { reportFile, junitFile } = options
   for (const output of [reportFile, junitFile]) if (output !== undefined) checkWritable(output)
   const { runScenarios } = await import('../cli/own/scenario-cluster.ts')
-  const suite = await runScenarios(import.meta.dirname, scenarios, options)
-  const single = isSuite ? undefined : suite.scenarios[0]
-  const markdown = single === undefined ? markdownOfSuite(suite) : markdownOf(single)
-  await print(options.isJson ? `${JSON.stringify(single ?? suite)}\n` : markdown)
+  // A single scenario is run as a suite of one, but its Markdown or JSON report is printed without the suite around it.
+  const suiteReport = await runScenarios(import.meta.dirname, scenarios, options)
+  const singleReport = isSuite ? undefined : suiteReport.scenarios[0]
+  const markdown = singleReport === undefined ? markdownOfSuite(suiteReport) : markdownOf(singleReport)
+  await print(options.isJson ? `${JSON.stringify(singleReport ?? suiteReport)}\n` : markdown)
   if (reportFile !== undefined) writeFileSync(reportFile, markdown)
-  if (junitFile !== undefined) writeFileSync(junitFile, formatJunitReport(suite))
-  return exitStatuses[suite.outcome]
+  if (junitFile !== undefined) writeFileSync(junitFile, formatJunitReport(suiteReport))
+  return exitStatuses[suiteReport.outcome]
 }
 
 /** Parses a scenario, and prints its errors and warnings. Returns undefined if it is invalid. */
@@ -77,15 +85,13 @@ function parseScenario(
   for (const { line, message } of warnings) printError(`${name ?? file}:${line}: warning: ${toOneLine(message)}`)
   for (const { warning } of scenario?.faults ?? []) if (warning !== undefined) printError(`${name ?? file}: warning: ${warning}`)
   if (scenario === undefined) return undefined
-  // Builds the scenario with another name for its output topic, or unchanged for undefined. `link` says which field of an output record
-  // repeats which field of its input record; the command line overrides the file.
-  const withOutput = (output: string | undefined) => {
-    const renamed = readScenario(
-      renameInScenario(text, { input: undefined, output, group: undefined }),
-      basename(file),
-      guarantee,
-    )
-    return { ...(renamed.scenario ?? scenario), link: link ?? scenario.link }
+  // The run may find that the application produces to a topic which the scenario does not have. It then calls `withOutput` to get the
+  // scenario with that output topic. With undefined, nothing is renamed.
+  const withOutput = (outputTopic: string | undefined) => {
+    const renamedText = renameInScenario(text, { input: undefined, output: outputTopic, group: undefined })
+    const renamedScenario = readScenario(renamedText, basename(file), guarantee).scenario ?? scenario
+    // A link says which field of an output record repeats which field of its input record. The command line overrides the file.
+    return { ...renamedScenario, link: link ?? scenario.link }
   }
   return { name, scenario: withOutput(undefined), withOutput }
 }

@@ -72,28 +72,31 @@ export const moves: { readonly [From in RoleKind]: readonly RoleKind[] } = {
 export function checkTransition(from: Role, to: Role, self: ReplicaKey): Role {
   assert(moves[from.kind].includes(to.kind), `quorum: no move from ${from.kind} to ${to.kind}`)
   assert(to.epoch >= from.epoch, `quorum: epoch goes back from ${from.epoch} to ${to.epoch}`)
-  if (to.epoch === from.epoch) {
-    assert(from.kind !== 'leader' || to.kind === 'resigned', `quorum: leader of epoch ${to.epoch} became ${to.kind} in it`)
-    assert(
-      from.kind !== 'resigned' || to.kind === 'prospective' || to.kind === 'unattached',
-      `quorum: resigned leader of epoch ${to.epoch} became ${to.kind} in it`,
-    )
-    const voteBefore = votedOf(from, self)
-    const voteAfter = votedOf(to, self)
-    assert(
-      voteBefore === undefined || (voteAfter !== undefined && isVoteFor(voteBefore, voteAfter)),
-      `quorum: vote of epoch ${to.epoch} changed or forgotten`,
-    )
-    const leaderBefore = leaderIdOf(from, self.id)
-    const leaderAfter = leaderIdOf(to, self.id)
-    assert(
-      leaderBefore === undefined || leaderAfter === undefined || leaderBefore === leaderAfter,
-      `quorum: two leaders in epoch ${to.epoch}: ${leaderBefore}, ${leaderAfter}`,
-    )
-  }
+  if (to.epoch === from.epoch) checkMoveWithinEpoch(from, to, self)
   if (to.kind === 'candidate') assert(to.epoch === from.epoch + 1, 'quorum: a candidate opens the next epoch')
   if (to.kind === 'follower') assert(to.leaderId !== self.id, 'quorum: a node cannot follow itself')
   return to
+}
+
+function checkMoveWithinEpoch(from: Role, to: Role, self: ReplicaKey): void {
+  // A leader can only resign, and it follows no other node in its own epoch afterwards.
+  if (from.kind === 'leader') assert(to.kind === 'resigned', `quorum: leader of epoch ${to.epoch} became ${to.kind} in it`)
+  if (from.kind === 'resigned') {
+    const isAllowed = to.kind === 'prospective' || to.kind === 'unattached'
+    assert(isAllowed, `quorum: resigned leader of epoch ${to.epoch} became ${to.kind} in it`)
+  }
+
+  const voteBefore = votedOf(from, self)
+  const voteAfter = votedOf(to, self)
+  if (voteBefore !== undefined) {
+    const keepsVote = voteAfter !== undefined && isVoteFor(voteBefore, voteAfter)
+    assert(keepsVote, `quorum: vote of epoch ${to.epoch} changed or forgotten`)
+  }
+
+  const leaderBefore = leaderIdOf(from, self.id)
+  const leaderAfter = leaderIdOf(to, self.id)
+  if (leaderBefore !== undefined && leaderAfter !== undefined)
+    assert(leaderBefore === leaderAfter, `quorum: two leaders in epoch ${to.epoch}: ${leaderBefore}, ${leaderAfter}`)
 }
 
 export function leaderIdOf(role: Role, selfId: number): number | undefined {
@@ -151,6 +154,7 @@ export function isAtLeast(log: OffsetAndEpoch, other: OffsetAndEpoch): boolean {
 export function electionStateOf(role: Role, self: ReplicaKey): ElectionState {
   return {
     epoch: role.epoch,
+    // A resigned node stores its own id, so that `restoredRole` makes it resigned again after a restart.
     leaderId: leaderIdOf(role, self.id) ?? (role.kind === 'resigned' ? self.id : -1),
     voted: votedOf(role, self),
   }
@@ -180,12 +184,14 @@ export function restoredRole(state: ElectionState | undefined, logEpoch: number,
  */
 export function roleAfterHearing(role: Role, epoch: number, leaderId: number | undefined, self: ReplicaKey): Role | undefined {
   if (epoch < role.epoch) return undefined
+  // A node cannot follow itself, so a message that names this node is treated like one that names no leader.
   const otherLeaderId = leaderId === self.id ? undefined : leaderId
   if (epoch > role.epoch) {
     return otherLeaderId === undefined
       ? { kind: 'unattached', epoch, voted: undefined }
       : { kind: 'follower', epoch, leaderId: otherLeaderId, voted: undefined }
   }
+  // The epoch is the same, so the role changes only if the node learns of a leader that it did not know.
   if (otherLeaderId === undefined || role.kind === 'leader' || role.kind === 'resigned') return undefined
   // A prospective node is collecting pre-votes because this very leader went silent, so hearing its id again changes nothing.
   if (role.kind === 'prospective' && role.leaderId === otherLeaderId) return undefined

@@ -31,6 +31,7 @@ const listOffsetsVersion = listOffsets.versions[1]
 // The special timestamps of ListOffsets.
 const latestTimestamp = -1
 const earliestTimestamp = -2
+const readUncommitted = 0
 
 /** The connection is used by this follower only, and is closed with the endpoint. */
 export function leaderEndpoint(options: LeaderEndpointOptions): LeaderEndpoint {
@@ -67,18 +68,19 @@ function toFetchRequest(options: LeaderEndpointOptions, request: FollowerFetch):
       logStartOffset: position.logStartOffset,
       partitionMaxBytes: position.maxBytes,
       replicaDirectoryId: zeroUuid,
-      // With Infinity, the leader does not respond early just to report a new high watermark (KAFKA-9731). It comes with the next response.
+      // KIP-1166 lets a follower send its own high watermark here. That is not used, and Infinity is the field's default.
       highWatermark: Number.POSITIVE_INFINITY,
     })
   }
   return {
     clusterId: null,
+    // Since Fetch v15, a follower's id is in `replicaState`, and the old field is no longer sent (KIP-903).
     replicaId: -1,
     replicaState: { replicaId: options.brokerId, replicaEpoch: options.brokerEpoch() },
     maxWaitMs: request.maxWaitMs,
     minBytes: request.minBytes,
     maxBytes: request.maxBytes,
-    isolationLevel: 0,
+    isolationLevel: readUncommitted,
     sessionId: request.sessionId,
     sessionEpoch: request.sessionEpoch,
     topics,
@@ -103,6 +105,7 @@ function fromPartitionResponse(topicId: string, partition: PartitionResponse): F
     error: errorName(partition.errorCode),
     highWatermark: partition.highWatermark,
     logStartOffset: partition.logStartOffset,
+    // An epoch of -1 means that the follower's log has not diverged from the leader's.
     divergingEpoch: divergingEpoch.epoch < 0 ? undefined : divergingEpoch,
     records: records?.chunks ?? [],
     recordsSizeBytes: records?.sizeBytes ?? 0,
@@ -118,7 +121,7 @@ async function listOffset(
   const { topic, partition: partitionIndex, currentLeaderEpoch } = position
   const response = await options.connection.call(listOffsets, listOffsetsVersion, {
     replicaId: options.brokerId,
-    isolationLevel: 0,
+    isolationLevel: readUncommitted,
     topics: [{ name: topic, partitions: [{ partitionIndex, currentLeaderEpoch, timestamp }] }],
     timeoutMs: 0,
   })

@@ -1,3 +1,6 @@
+// Fetches schemas from the schema registry of AWS Glue, with signed GetSchemaVersion requests.
+// The kind of an `HttpError` tells the schema cache how to react. `missing` and `refused` concern only the requested schema. `outage` means
+// that no request can succeed for now, so the cache pauses all of them.
 import { setTimeout as pause } from 'node:timers/promises'
 import { z } from 'zod'
 import type { ConnectionTestStep, GlueSettings } from '../../contract/views/app.ts'
@@ -18,9 +21,11 @@ export interface GlueAddress {
   readonly signIn: AwsCredentials | null
 }
 
+/** `credentials` says where the AWS keys come from. `brokers` reuses those with which the connection authenticates to its brokers. */
 export function glueAddress({ region, endpoint, credentials, profile }: GlueSettings, { sasl }: ClientSecurity): GlueAddress {
   const url = endpoint ?? `https://glue.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`
   if (credentials === 'brokers') return { url, region, signIn: sasl?.mechanism === 'AWS_MSK_IAM' ? sasl : null }
+  // Glue's own keys are loaded by the same code as the brokers' keys, so they are described in the form of SASL settings too.
   const noKeys = { accessKeyId: null, secretAccessKey: null, sessionToken: null }
   return { url, region, signIn: { ...noKeys, mechanism: 'AWS_MSK_IAM', credentials, profile, region } }
 }
@@ -33,15 +38,18 @@ export function glueSchemas(address: GlueAddress, nowMs = (): number => performa
 
 const unknownVersion = '00000000-0000-4000-8000-000000000000'
 
-/** Requests a version that does not exist. A policy may allow only certain schemas, so "access denied" does not fail the test. */
+/**
+ * Tests the keys by requesting a version that does not exist, so "not found" counts as a success. "Access denied" does too, because a
+ * policy may allow only certain schemas.
+ */
 export async function testGlue(address: GlueAddress, signal: AbortSignal): Promise<ConnectionTestStep> {
   const startMs = performance.now()
   const error: unknown = await createVersionReader(address, signal)(unknownVersion).catch((thrown: unknown) => thrown)
   const step = { step: 'glue', durationMs: Math.round(performance.now() - startMs) } as const
   if (error instanceof GlueError && error.type === 'AccessDeniedException')
     return { ...step, state: 'ok', detail: 'the keys are valid, but may lack the permission glue:GetSchemaVersion' }
-  const isExpectedError = error instanceof GlueError && error.kind === 'missing'
-  const hasFailed = error instanceof Error && !isExpectedError
+  const isNotFound = error instanceof GlueError && error.kind === 'missing'
+  const hasFailed = error instanceof Error && !isNotFound
   return hasFailed ? { ...step, state: 'failed', detail: error.message } : { ...step, state: 'ok', detail: 'the keys are valid' }
 }
 
@@ -75,9 +83,11 @@ function createVersionReader(
       return await client.request('/', { method: 'POST', headers, body, ...(signal === undefined ? {} : { signal }) })
     } catch (error) {
       if (!(error instanceof GlueError) || error.type !== 'ThrottlingException') throw error
-      if (remainingPausesMs[0] === undefined) throw new HttpError('outage', error.message)
-      await pause(remainingPausesMs[0])
-      return await request(body, remainingPausesMs.slice(1))
+      const [pauseMs, ...laterPausesMs] = remainingPausesMs
+      // Throttling that outlasts all retries counts as an outage, which pauses the requests for other schemas too.
+      if (pauseMs === undefined) throw new HttpError('outage', error.message)
+      await pause(pauseMs)
+      return await request(body, laterPausesMs)
     }
   }
   return async id => {
@@ -89,7 +99,7 @@ function createVersionReader(
   }
 }
 
-/** Fails with the kind `outage`, which means that no request can succeed, as opposed to `refused`, which concerns a single one. */
+/** No request can succeed without keys, so every failure is an outage. */
 async function loadKeys(signIn: AwsCredentials | null) {
   if (signIn === null)
     throw new HttpError('outage', 'the brokers do not use AWS IAM: choose other keys for AWS Glue in the connection')
@@ -98,7 +108,7 @@ async function loadKeys(signIn: AwsCredentials | null) {
   )
 }
 
-/** `type` is Amazon's name for the error. */
+/** An error that the code above must recognize. `type` is Amazon's name for it, such as `ThrottlingException`. */
 class GlueError extends HttpError {
   readonly type: string
 

@@ -119,6 +119,7 @@ export class TestState {
       baseline: this.#baseline,
       continueOffsets: offsets => this.continueOffsets(offsets),
       hasRegistry: app.registryUrl !== undefined,
+      // A bundle's records are imported with their original offsets, so its topics cannot continue at their current ones.
       restartOffsets: restartOffsets || bundle !== undefined,
     })
     // Wait until the schema registry has caught up with its topic.

@@ -21,7 +21,9 @@ export function explainDeletion(evidence: RecordEvidence, offset: number, append
   const deletedByMs = findDeletedByMs(evidence, offset)
   const request = findFirstDeleteRequest(evidence, offset, appendTime)
   const retentionEvents = listRetentionEvents(evidence, offset, appendTime)
+  // No DeleteRecords request has covered the offset, which leaves only retention.
   if (request === undefined) return describeRetention(evidence, retentionEvents, { fromMs: appendTime.fromMs, toMs: deletedByMs })
+  // The request is named as the cause only if it has succeeded, and nothing suggests that the record was already gone by then.
   const wasGoneBeforeRequest = deletedByMs < request.time.fromMs
   const hasRetentionRunFirst = retentionEvents.some(it => it.atMs < request.time.fromMs)
   if (request.result === 'unknown' || wasGoneBeforeRequest || hasRetentionRunFirst) return describeUnexplainedDeletion(evidence)
@@ -29,7 +31,10 @@ export function explainDeletion(evidence: RecordEvidence, offset: number, append
   return createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })
 }
 
-/** The earliest time at which a Fetch response reported a log start offset past the record, or the present if none did. */
+/**
+ * Returns a time by which the record was certainly gone: when a Fetch response first reported a log start offset past the record, or the
+ * present if none did.
+ */
 export function findDeletedByMs(evidence: RecordEvidence, offset: number): number {
   const nowMs = evidence.asOfMs
   // On other clusters than the local one, the evidence comes from samples or from the proxy.
@@ -75,14 +80,14 @@ function narrowDeletionTime(
   return { fromMs: Math.min(toMs, notBeforeMs), toMs }
 }
 
-/** A retention event that summarizes several deletions has no offset. */
+/** A retention event's `offset` is the new log start offset. An event that summarizes several deletions has none. */
 const isSummary = ({ offset }: TimelineEvent): boolean => offset === null
 
 /** Returns the earliest DeleteRecords request that has deleted the offset, or may have. */
 function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, appendTime: Period): DeleteRequest | undefined {
   const deletions = observed.brokers.flatMap(broker => broker.deletions)
   const requests = deletions.flatMap((deletion): DeleteRequest[] => {
-    // A deletion is stored as a range of offsets. It has no span for an offset that it doesn't cover.
+    // A deletion is stored as a range of offsets. `locateOffsetInRun` returns undefined for an offset outside of that range.
     const time = locateOffsetInRun(deletion, offset)?.time
     if (time === undefined) return []
     const client = deletion.source

@@ -1,7 +1,9 @@
 // Polls the transactions of a remote cluster for the timeline, and keeps the load low however many transactional ids there are.
-// A "turn" is one pass over all ids. Its first poll lists them all, and each poll describes the next 50, which shows what they have
-// done since the last turn. Example: 120 ids take 3 polls, or 45 s, per turn.
-// The other polls list only long transactions. One that stays open for 30 s becomes an ongoing event, which ends with the transaction.
+// It reports two things:
+// - The activity of each id, found by comparing two of its descriptions. Each poll describes the next 50 ids, and one pass over all ids is
+//   called a turn. Example: with 120 ids, a turn takes 3 polls, or 45 s.
+// - Long transactions. One that stays open for 30 s becomes an ongoing event, which ends with the transaction.
+// The first poll of a turn lists all ids. The other polls list only the long transactions, which keeps their responses small.
 import {
   describeListedTransactions,
   type ListedTransaction,
@@ -53,6 +55,7 @@ export class TransactionPoll {
   readonly #lastDescriptions = new Map<string, SeenTransaction>()
   /** The ids that have not been described in this turn. */
   #remainingInTurn: readonly ListedTransaction[] = []
+  /** The number of ids in this turn. This field and the next two only serve to estimate `turnMs`. */
   #idCount = 0
   /** The extra pause that the listing of all ids causes once per turn. */
   #fullListingPauseMs = 0
@@ -63,11 +66,13 @@ export class TransactionPoll {
     this.#client = client
   }
 
-  /** How long it takes until every id has been described. */
+  /** How long it takes until every id has been described. The timeline tells the user if that is slow. */
   get turnMs(): number {
-    return Math.max(1, Math.ceil(this.#idCount / idsPerPoll)) * this.#intervalWithinTurnMs + this.#fullListingPauseMs
+    const pollsPerTurn = Math.max(1, Math.ceil(this.#idCount / idsPerPoll))
+    return pollsPerTurn * this.#intervalWithinTurnMs + this.#fullListingPauseMs
   }
 
+  /** Performs one poll: lists transactions, describes some of them, and returns what the timeline should show. */
   async run(atMs: number, signal: AbortSignal): Promise<TimelineReport[]> {
     const options = { signal, timeoutMs: 5_000 }
     const startsTurn = this.#remainingInTurn.length === 0
@@ -77,17 +82,19 @@ export class TransactionPoll {
     const { possiblyLong, endedLong } = this.#updateOpenTransactions(listed)
     const nextInTurn = this.#remainingInTurn.slice(0, idsPerPoll)
 
-    const toDescribe = new Map([...endedLong, ...nextInTurn, ...possiblyLong].map(it => [it.transactionalId, it]))
-    const described = await describeListedTransactions(this.#client, [...toDescribe.values()], options)
+    // A description tells how a long transaction has ended, what an id has done, or when an open transaction began. An id may be in
+    // several of the three lists, but is described only once.
+    const toDescribeById = new Map([...endedLong, ...nextInTurn, ...possiblyLong].map(it => [it.transactionalId, it]))
+    const descriptions = await describeListedTransactions(this.#client, [...toDescribeById.values()], options)
     this.#remainingInTurn = this.#remainingInTurn.slice(idsPerPoll)
-    this.#adjustInterval(listed, [...described.values()], startsTurn)
+    this.#adjustInterval(listed, [...descriptions.values()], startsTurn)
 
     const endedIds = new Set(endedLong.map(it => it.transactionalId))
     for (const id of endedIds) this.#reportedAsLong.delete(id)
-    const longReports = possiblyLong.flatMap(it => this.#reportIfLong(it, described.get(it.transactionalId), atMs))
-    const endReports = [...endedIds].map(id => reportEnd(id, described.get(id), atMs))
+    const longReports = possiblyLong.flatMap(it => this.#reportIfLong(it, descriptions.get(it.transactionalId), atMs))
+    const endReports = [...endedIds].map(id => reportEnd(id, descriptions.get(id), atMs))
     const activityReports = nextInTurn.flatMap(({ transactionalId: id }) => {
-      const activity = this.#recordActivity(described.get(id), atMs)
+      const activity = this.#recordActivity(descriptions.get(id), atMs)
       // The description is always remembered. But the end of a long transaction is already in `endReports`, and is not reported twice.
       return endedIds.has(id) ? [] : activity
     })
@@ -123,7 +130,7 @@ export class TransactionPoll {
     )
     const toIntervalMs = (bytes: number) => Math.max(intervalMsMin, (1_000 * bytes) / bytesPerSecond)
     this.intervalMs = toIntervalMs(listedBytes + describedBytes)
-    // The other two durations only serve to estimate `turnMs`.
+    // For `turnMs`, the long pause after a turn's first poll is split into an ordinary pause and the extra time for listing all ids.
     if (startsTurn) {
       this.#intervalWithinTurnMs = toIntervalMs(describedBytes)
       this.#fullListingPauseMs = this.intervalMs - this.#intervalWithinTurnMs

@@ -1,8 +1,11 @@
-// Decides whether a record has reached one output topic of an application that consumes it. The topic is searched for a later record with
-// the same trace ID, key or field. The outcome is `found`, `pending` while the application is still working on the record, `missing` if
-// every harmless explanation has been ruled out, and otherwise `unknown`.
-// The shared trace ID, key or field is the *link*. The user's record (`origin`) is followed from topic to topic, and each step is a *hop*:
-// a record that is found becomes the `followed` record of the next hop. A *row* is a record as a search returns it.
+// Decides whether a record has reached one output topic of an application that consumes it.
+// Example: the user follows the order with the key A-1 in `orders`. The group `billing` consumes that topic and produces to `invoices`, so
+// `invoices` is searched for a later record with the same key. What the two records share (here the key) is called their link.
+// The outcome is one of:
+// - `found`: there is such a record. It then becomes the input of the next hop, which is the step to the next topic.
+// - `pending`: the application is still working on the order.
+// - `missing`: there is no such record, and every harmless explanation has been ruled out.
+// - `unknown`: anything else.
 import { formatDuration } from '../../shared/text/numbers.ts'
 import type { ApplicationMap, RecordClients } from '../../contract/views/applications.ts'
 import type { DownstreamHop } from '../../contract/views/downstream.ts'
@@ -30,13 +33,13 @@ export interface DownstreamContext extends DownstreamSources {
   readonly connection: string
   /** What connects a record with the records that it caused: its trace ID, its key or a field. */
   readonly link: RecordLink
-  /** The link's value in the record that the user follows, such as `A-1`. */
+  /** The link's value in `origin`, such as `A-1`. */
   readonly value: string
-  /** The record that the user follows. */
+  /** The record that the user has chosen, which is the input of the first hop. */
   readonly origin: UpstreamRecord
 }
 
-/** A record that is followed. `path` lists the topics from the origin's to this record's own. */
+/** The input record of a hop. `row` is the record as a search returns it. `path` lists the topics from the origin's to its own. */
 export interface UpstreamRecord {
   readonly topic: string
   readonly row: RecordRow
@@ -66,7 +69,7 @@ const noTimestamp = -1
 
 interface TopicSearch extends SearchResult {
   readonly topic: string
-  /** The followed record's timestamp, or `noTimestamp`. A record with an earlier timestamp does not count as the output. */
+  /** The input record's timestamp, or `noTimestamp`. A record with an earlier timestamp does not count as the output. */
   readonly sinceMs: number
   /** The first records with the link that are in aborted transactions. A judgement lists them before its other evidence. */
   readonly abortedRows: readonly RecordRow[]
@@ -77,30 +80,30 @@ interface TopicSearch extends SearchResult {
 /** A row's `transaction` is 'open', 'aborted', or null for a record that is committed or not transactional. */
 const isCommitted = (row: RecordRow): boolean => row.transaction === null
 
-/** Searches a topic for the output that a followed record has caused. */
-export async function searchTopic(context: DownstreamContext, followed: UpstreamRecord, topic: string): Promise<TopicSearch> {
+/** Searches a topic for the output that an input record has caused. If the result has no `match`, `judgeAbsence` decides the outcome. */
+export async function searchTopic(context: DownstreamContext, input: UpstreamRecord, topic: string): Promise<TopicSearch> {
   const { link, value } = context
   // A timestamp in the future says nothing about when the output was produced.
-  const isInFuture = followed.row.timestampMs > context.map.asOfMs + clockSkewMs
-  const sinceMs = isInFuture ? noTimestamp : followed.row.timestampMs
+  const isInFuture = input.row.timestampMs > context.map.asOfMs + clockSkewMs
+  const sinceMs = isInFuture ? noTimestamp : input.row.timestampMs
   const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && isCommitted(row)
   const result = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
   const laterRows = result.rows.filter(row => row.timestampMs >= sinceMs)
   const abortedRows = laterRows.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
-  const withoutMatch = { ...result, topic, sinceMs, abortedRows, match: undefined }
+  const search: TopicSearch = { ...result, topic, sinceMs, abortedRows, match: undefined }
 
   const outputRow = laterRows.find(isOutput)
-  if (outputRow !== undefined) return { ...withoutMatch, match: await judgeOutput(context, followed, withoutMatch, outputRow) }
+  if (outputRow !== undefined) return { ...search, match: await judgeOutput(context, input, search, outputRow) }
   const openRow = laterRows.find(row => row.transaction === 'open')
-  if (openRow === undefined) return withoutMatch
+  if (openRow === undefined) return search
   const text = `${topic} has the same ${nameLink(link)} only in an open transaction, which read_committed consumers cannot see yet.`
-  return { ...withoutMatch, match: { outcome: 'pending', text, rows: [...abortedRows, openRow] } }
+  return { ...search, match: { outcome: 'pending', text, rows: [...abortedRows, openRow] } }
 }
 
 /** Judges a record that has the link. The outcome is `found` unless another record may have caused it. */
 async function judgeOutput(
   context: DownstreamContext,
-  followed: UpstreamRecord,
+  input: UpstreamRecord,
   result: TopicSearch,
   outputRow: RecordRow,
 ): Promise<Judgement> {
@@ -111,7 +114,7 @@ async function judgeOutput(
   const text = `${topic} has the same ${nameLink(context.link)}${delay}`
   const rows = [...abortedRows, outputRow]
   // Another record in the origin's topic may have the same link value. Later hops are only reached after the first has ruled that out.
-  const isFirstHop = followed.path.length === 1
+  const isFirstHop = input.path.length === 1
   const origin = toRecordPosition(context.origin)
   const otherSourceReason = isFirstHop ? await findOtherSource(context, origin, sinceMs, outputRow) : undefined
   if (otherSourceReason !== undefined) return toUnknown(`${text}, but ${otherSourceReason}.`, rows)
@@ -124,7 +127,7 @@ async function judgeOutput(
  */
 export async function judgeAbsence(
   context: DownstreamContext,
-  followed: UpstreamRecord,
+  input: UpstreamRecord,
   consumer: string,
   result: TopicSearch,
   unfinishedWork: UnfinishedWork | undefined,
@@ -133,6 +136,7 @@ export async function judgeAbsence(
   const linkName = nameLink(context.link)
   if (unfinishedWork?.isCertain)
     return { outcome: 'pending', text: `${unfinishedWork.reason}, so it may still reach ${topic}.`, rows: abortedRows }
+  // Each of these reasons may explain the absence without any record being lost, so the outcome is `unknown`.
   const toUncertainAbsence = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, abortedRows)
   if (unfinishedWork !== undefined) return toUncertainAbsence(unfinishedWork.reason)
   if (result.incompleteReason !== undefined) return toUncertainAbsence(result.incompleteReason)
@@ -145,8 +149,8 @@ export async function judgeAbsence(
   if (await context.mayHaveRemoved(topic, result.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
   if (abortedRows.length > 0)
     return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows: abortedRows }
-  // If the records next to the followed one have no output either, the application probably changes the key or drops the field.
-  if (!(await hasNeighboursInTopic(context, toRecordPosition(followed), topic)))
+  // If the records next to the input have no output either, the application probably changes the key or drops the field.
+  if (!(await hasNeighboursInTopic(context, toRecordPosition(input), topic)))
     return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows: abortedRows }
 }
@@ -184,15 +188,15 @@ interface RepartitionSearch {
 /** Checks whether the record is still waiting in a repartition topic, which a Kafka Streams application both produces to and consumes. */
 export async function searchRepartition(
   context: DownstreamContext,
-  followed: UpstreamRecord,
+  input: UpstreamRecord,
   consumer: string,
   topic: string,
 ): Promise<RepartitionSearch> {
-  const result = await searchTopic(context, followed, topic)
+  const result = await searchTopic(context, input, topic)
   const { match } = result
   const mayBeAnotherRecord = match?.outcome === 'unknown'
   if (mayBeAnotherRecord) return { match, unfinishedWork: mayBeWaitingIn(topic) }
-  // Any rows before the last one are from aborted transactions.
+  // The matching record is the last row. Any rows before it are from aborted transactions.
   const foundRow = match?.rows.at(-1)
   if (foundRow !== undefined)
     return { match, unfinishedWork: checkCommit(context, consumer, toRecordPosition({ topic, row: foundRow }), ` in ${topic}`) }

@@ -18,25 +18,35 @@ const rowCharsMax = 134_217_728
 /** For each separator, the characters that interrupt unquoted text. */
 const specialCharacters = { ',': /[,"\r\n]/g, ';': /[;"\r\n]/g, '\t': /[\t"\r\n]/g, '|': /[|"\r\n]/g } as const
 
-/** A streaming CSV parser (RFC 4180) for any separator. Rows with only empty cells are skipped. */
+type CellState =
+  /** The cell has only spaces so far. */
+  | 'start'
+  | 'unquoted'
+  /** Between quotation marks, where separators and line breaks are ordinary text. */
+  | 'quoted'
+  /** After a quotation mark in a quoted cell. It closes the cell, unless a second one follows: `""` stands for one quotation mark. */
+  | 'after-quote'
+
+/** A line break that yields no row: it ends an empty row, or it is the LF of a CRLF whose CR has already ended the row. */
+type NoRow = 'no-row'
+
+/**
+ * A streaming CSV parser (RFC 4180) for any separator. Pass each chunk of the text to `take`, and then call `end`. A row may span several
+ * lines and chunks. Rows with only empty cells are skipped.
+ */
 export class CsvParser {
   readonly #separator: Separator
   #cells: CsvCell[] = []
   /** The text of the current cell. */
   #cellText = ''
-  /**
-   * `start`: the cell has only spaces so far. `plain`: in an unquoted cell. `quoted`: between quotation marks. `quote-in-quoted`: after a
-   * quotation mark that closes the cell, unless a second one follows and makes it an escaped one.
-   */
-  #state: 'start' | 'plain' | 'quoted' | 'quote-in-quoted' = 'start'
+  #state: CellState = 'start'
   #line = 1
   /** The line on which the current row began. */
   #rowLine = 1
   #wasCarriageReturn = false
-  /** The part of the current row that came in earlier chunks. */
+  /** The source text of the current row is `#earlierRowText`, from earlier chunks, followed by `#chunk` from `#rowFrom` to `#rowTo`. */
   #earlierRowText = ''
   #chunk = ''
-  /** The range of the current row in the current chunk. */
   #rowFrom = 0
   #rowTo = 0
 
@@ -54,13 +64,14 @@ export class CsvParser {
     this.#chunk = text
     this.#rowFrom = 0
     for (let at = 0; at < text.length; ) {
-      if (this.#state === 'plain' || this.#state === 'quoted') at = this.#consumeOrdinaryText(text, at)
+      if (this.#state === 'unquoted' || this.#state === 'quoted') at = this.#consumeOrdinaryText(text, at)
       if (at >= text.length) break
-      const row = this.#consumeCharacter(text[at] as string)
+      const result = this.#consumeCharacter(text[at] as string)
       at += 1
-      if (row === undefined) continue
+      if (result === 'row-continues') continue
+      // The character was a line break. The source text of this row ends before it, and that of the next row begins after it.
       this.#rowTo = at - 1
-      if (row !== 'none') yield row
+      if (result !== 'no-row') yield result
       this.#earlierRowText = ''
       this.#rowFrom = at
     }
@@ -74,7 +85,7 @@ export class CsvParser {
     if (this.#state === 'quoted') throw badInput(`line ${this.#rowLine}: a quotation mark is never closed`)
     if (this.#state === 'start' && this.#cells.length === 0) return
     const row = this.#endRow()
-    if (row !== 'none') yield row
+    if (row !== 'no-row') yield row
   }
 
   /** Appends the text up to the next special character to the cell, and returns that character's position. */
@@ -87,32 +98,36 @@ export class CsvParser {
     return end
   }
 
-  /** Returns the row that this character ends, `none` if it ends an empty row or completes a CRLF, and undefined if the row continues. */
-  #consumeCharacter(character: string): CsvRow | 'none' | undefined {
+  /** Processes one character, and returns the row if this character ends one. */
+  #consumeCharacter(character: string): CsvRow | NoRow | 'row-continues' {
     const wasCarriageReturn = this.#wasCarriageReturn
     this.#wasCarriageReturn = character === '\r'
     const completesCrlf = character === '\n' && wasCarriageReturn
-    if (character === '\r' || (character === '\n' && !wasCarriageReturn)) this.#line += 1
+    if (character === '\r' || (character === '\n' && !completesCrlf)) this.#line += 1
     if (this.#state === 'quoted') {
-      if (character === '"') this.#state = 'quote-in-quoted'
+      if (character === '"') this.#state = 'after-quote'
       else this.#cellText += character
-      return undefined
+      return 'row-continues'
     }
-    if (completesCrlf) return 'none'
+    if (completesCrlf) return 'no-row'
     if (character === '\n' || character === '\r') return this.#endRow()
     if (character === this.#separator) this.#endCell()
     else this.#addOutsideQuotes(character)
-    return undefined
+    return 'row-continues'
   }
 
   #addOutsideQuotes(character: string): void {
-    if (character === '"' && this.#state !== 'plain') {
-      // Two quotation marks in a row stand for one. An opening one discards the spaces before it.
-      this.#cellText = this.#state === 'quote-in-quoted' ? `${this.#cellText}"` : ''
+    if (character === '"' && this.#state === 'start') {
+      // The opening quotation mark discards the spaces before it.
+      this.#cellText = ''
+      this.#state = 'quoted'
+    } else if (character === '"' && this.#state === 'after-quote') {
+      // This is the second half of `""`, so the quoted text continues.
+      this.#cellText += '"'
       this.#state = 'quoted'
     } else if (character !== ' ') {
       this.#cellText += character
-      this.#state = 'plain'
+      this.#state = 'unquoted'
     } else if (this.#state === 'start') {
       // Leading spaces are kept in case the cell is unquoted. Spaces after a closing quotation mark are ignored.
       this.#cellText += character
@@ -120,17 +135,17 @@ export class CsvParser {
   }
 
   #endCell(): void {
-    this.#cells.push({ text: this.#cellText, quoted: this.#state === 'quote-in-quoted' })
+    this.#cells.push({ text: this.#cellText, quoted: this.#state === 'after-quote' })
     this.#cellText = ''
     this.#state = 'start'
   }
 
-  #endRow(): CsvRow | 'none' {
+  #endRow(): CsvRow | NoRow {
     this.#endCell()
     const row = { cells: this.#cells, number: this.#rowLine }
     this.#cells = []
     this.#rowLine = this.#line
-    return row.cells.every(cell => !cell.quoted && cell.text.trim() === '') ? 'none' : row
+    return row.cells.every(cell => !cell.quoted && cell.text.trim() === '') ? 'no-row' : row
   }
 }
 

@@ -13,8 +13,10 @@ import { formatMovedPartitions, formatMemberNames, formatGroupState } from './la
 import { texts } from './texts.ts'
 import type { TimelineEvent } from '../../../src-main/contract/views/timeline.ts'
 
-/** A group is polled slightly later than the timestamp of its sampling round, so a rebalance may end just after that timestamp. */
-const slackMs = 1_000
+/** A poll's timestamp is taken slightly before the group is read, so the poll may detect a rebalance that ended just after that time. */
+const pollDelayToleranceMs = 1_000
+/** A new group has no earlier poll, so the timeline is searched this far back for its first rebalance. */
+const newGroupLookbackMs = 3_000
 
 /**
  * Rebalances are detected by polling, so their duration (`unsettledMs`) is only approximate. Local brokers also report exact durations to
@@ -34,15 +36,15 @@ export const applyMeasuredDurations = (
 /** Returns the events that ended between the last poll before the rebalance (`sinceMs`) and the poll that detected it (`atMs`). */
 function findTimelineEvents({ sinceMs, atMs }: RebalanceEvent, timeline: readonly TimelineEvent[]): TimelineEvent[] {
   const findEndedBy = (toMs: number) => {
-    // A new group has no earlier poll.
-    const fromMs = sinceMs ?? toMs - 3 * slackMs
+    const fromMs = sinceMs ?? toMs - newGroupLookbackMs
     return timeline.filter(event => {
       const endMs = event.untilMs ?? event.atMs
       return endMs > fromMs && endMs <= toMs
     })
   }
   const events = findEndedBy(atMs)
-  return events.length > 0 ? events : findEndedBy(atMs + slackMs)
+  // The tolerance is only a fallback, because the longer period may also include the next rebalance.
+  return events.length > 0 ? events : findEndedBy(atMs + pollDelayToleranceMs)
 }
 
 const rebalanceTexts = texts.rebalances
@@ -162,11 +164,12 @@ interface RebalancesViewProps extends Rebalances {
   readonly atMs: number | undefined
 }
 
-/** Only the timeline's events are needed, so its period is not divided into steps. */
+/** The timeline can also divide a period into steps for its chart. Only the events are needed here, so one step is enough. */
 const timelineSizes = { max: eventsMax, steps: 1 } as const
 
 /** The table of a consumer group's rebalances. */
 export function RebalancesView({ connection, group, events, failure, atMs }: RebalancesViewProps) {
+  // The period covers the whole past, and extends a day ahead so that it includes the rebalances that are still to come.
   const [period] = useState(() => ({ fromMs: 0, toMs: Date.now() + dayMs }))
   const timeline = useTimelineEvents({ connection, group, kinds: ['rebalance'] }, period, timelineSizes).events
   const rows = useMemo(() => applyMeasuredDurations(events, timeline), [events, timeline])

@@ -13,8 +13,7 @@ type SetForm = (change: SetStateAction<ProduceForm>) => void
  * The state of the Produce form. When the page opens, the form is filled from the first of these that exists:
  * 1. A record that the user has chosen to edit and resend.
  * 2. The stored draft: what the user last typed for this topic.
- * 3. The prefill: a copy of the newest record in the topic's usual format, such as Avro. If the topic has too few records to have a usual
- *    format, the key and the value are switched to the topic's subjects in the schema registry.
+ * 3. The prefill: a copy of the newest record in the topic's usual format, such as Avro.
  *
  * `isLoading` is true until the form has been filled or cleared. `isTooLarge` means that the form is too large to be stored as a draft.
  */
@@ -23,24 +22,28 @@ export function useProduceForm(connection: string, topic: string) {
   useRecordToResend(connection, topic, setForm)
   const { prefilledForm, restoredForm, hasUsualFormat, discardPrefill } = useInitialForm(connection, topic, setForm)
 
-  // Every change creates a new form object, so comparing the objects shows whether anything has changed.
-  const isUntouched = form === emptyProduceForm || form === prefilledForm
-  // Only an untouched form needs the subjects. With null as its request, `useCall` makes no call.
-  const subjectsRequest = isUntouched ? { connection, topic } : null
+  // Every change creates a new form object, so comparing the objects shows where the form's content comes from.
+  const isEmptyOrPrefill = form === emptyProduceForm || form === prefilledForm
+  // The topic's subjects in the schema registry are only needed for the prefill. With null as its request, `useCall` makes no call.
+  const subjectsRequest = isEmptyOrPrefill ? { connection, topic } : null
   const { data: subjects, failure: subjectsFailure } = useCall('records.topicSchemas', subjectsRequest)
+  // If the topic has too few records to have a usual format, its subjects decide the format of the key and the value instead.
+  // This also applies after `clear`, which makes the empty form the prefill.
   useEffect(() => {
-    const showsPrefill = isUntouched && prefilledForm !== undefined
-    const needsSubjects = showsPrefill && !hasUsualFormat.current
+    const hasPrefillLoaded = prefilledForm !== undefined
+    const needsSubjects = isEmptyOrPrefill && hasPrefillLoaded && !hasUsualFormat.current
+    if (!needsSubjects || !subjects) return
     // The user may have typed since this render. The form then stays as it is.
-    if (needsSubjects && subjects) setForm(latestForm => (latestForm === form ? withSubjects(form, subjects) : latestForm))
-  }, [form, isUntouched, prefilledForm, subjects, hasUsualFormat])
+    setForm(latestForm => (latestForm === form ? withSubjects(form, subjects) : latestForm))
+  }, [form, isEmptyOrPrefill, prefilledForm, subjects, hasUsualFormat])
 
-  // Loading ends when the prefill and the subjects have arrived, or when something else has filled the form. It never starts again.
-  const [isReady, setReady] = useState(false)
+  // Loading ends when the prefill and the subjects have arrived, or when the form has other content, such as the stored draft or a record
+  // to resend. That is kept as state, so that loading never starts again.
+  const [hasLoaded, setLoaded] = useState(false)
   const hasSubjectsCallEnded = subjects !== undefined || subjectsFailure !== undefined
   const isPrefillComplete = prefilledForm !== undefined && hasSubjectsCallEnded
-  const isFilled = isPrefillComplete || !isUntouched
-  if (isFilled && !isReady) setReady(true)
+  const hasOtherContent = !isEmptyOrPrefill
+  if (!hasLoaded && (isPrefillComplete || hasOtherContent)) setLoaded(true)
 
   // Opening the page must not store a draft, so only the user's own changes count.
   const [isEditedByUser, setEditedByUser] = useState(false)
@@ -55,10 +58,10 @@ export function useProduceForm(connection: string, topic: string) {
     setEditedByUser(false)
     forgetStoredDraft()
     discardPrefill()
-    setReady(true)
+    setLoaded(true)
     setForm(emptyProduceForm)
   }
-  return { form, setForm: edit, clear, isRestored: form === restoredForm, isTooLarge, isLoading: !isReady }
+  return { form, setForm: edit, clear, isRestored: form === restoredForm, isTooLarge, isLoading: !hasLoaded }
 }
 
 /** Fills the form whenever another page hands over a record to edit and resend. */
@@ -74,7 +77,8 @@ function useRecordToResend(connection: string, topic: string, setForm: SetForm):
 
 /**
  * Loads the stored draft (`restoredForm`), or else the prefill (`prefilledForm`), and puts it into the form if that is still empty.
- * If the topic has no record to copy, the prefill is the empty form.
+ * `prefilledForm` is undefined while it is loading, and stays so if there is a stored draft. If the topic has no record to copy, it is the
+ * empty form. `hasUsualFormat` says whether enough of the topic's records have the same format as the copied one.
  */
 function useInitialForm(connection: string, topic: string, setForm: SetForm) {
   const [prefilledForm, setPrefilledForm] = useState<ProduceForm | undefined>()

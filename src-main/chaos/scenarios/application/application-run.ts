@@ -25,7 +25,7 @@ interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 're
   readonly group: string
   /** Kills the application's processes if this process dies. */
   readonly guard: Guard
-  /** Whether to restart the application after a crash. */
+  /** Whether to restart the application after a crash, as with --restart. The scenario has a setting of its own: see `#shouldRestart`. */
   readonly restarts: boolean
   /** The number of the application's first instance, which it finds in BROKERBENCH_INSTANCE. The default is 1. */
   readonly instance?: number
@@ -52,6 +52,8 @@ export class ApplicationRun {
   constructor(options: Options) {
     this.#options = options
     this.#commands = new UserCommands(options)
+    // The application and the run call each other through this class. The application's callbacks may use `#run`, because it is only
+    // started later, when the run calls `prepared`.
     this.#application = new ScenarioApplication({
       ...options,
       onExit: exit => this.#onExit(exit),
@@ -69,8 +71,8 @@ export class ApplicationRun {
   }
 
   /**
-   * The run's evidence, and the `lines` that --result printed. Undefined until the run is evaluated. If this is a run without faults, they
-   * become part of the baseline, which the runs with faults are compared with.
+   * The run's evidence, and the `lines` that --result printed. Undefined until the run is evaluated. The CLI can first run the application
+   * without faults. What it observes in that run is the baseline, with which the runs with faults are compared.
    */
   get observed(): BaselineRun | undefined {
     const { evidence } = this.#run
@@ -93,6 +95,7 @@ export class ApplicationRun {
   /** Stops the application, and returns the fields of the report. */
   async finish(): Promise<Omit<Report, 'about' | 'version' | 'findings'>> {
     await this.#application.end()
+    // `report` and `phase` describe the live run, and are left out of the result.
     const { report: _report, phase: _phase, ...reportFields } = this.#addCrashFailure(this.#run.view())
     const restartNotes =
       this.#restartCount === 0 ? [] : [`The application was restarted ${plural(this.#restartCount, 'time')} after a crash.`]
@@ -137,6 +140,7 @@ export class ApplicationRun {
     const { phase, elapsedMs } = this.#run.view()
     if (phase === 'ended') return false
     if (phase === 'preparing') {
+      // `#startApplication` is waiting for the application to connect, and reads this text.
       this.#earlyExitText = exit.how
       return false
     }
@@ -146,6 +150,7 @@ export class ApplicationRun {
       return true
     }
     this.#say(sentence)
+    // A crash fails the run in `#addCrashFailure`. Any other exit is only mentioned in the report.
     if (isApplicationCrash(exit)) this.#finalCrashSentence = sentence
     else this.#run.notes.push(sentence)
     return false
@@ -161,11 +166,12 @@ export class ApplicationRun {
 
   #shouldRestart(exit: ApplicationExit): boolean {
     if (this.#restartCount >= restartsMax) return false
+    const isOtherInstanceRunning = !exit.wasLast
+    if (isOtherInstanceRunning) return false
+    const { scenario, restarts: restartsAfterCrash } = this.#options
     // If the scenario itself asks for restarts, any exit counts, because Kafka Streams exits with status 0 after a fatal error.
-    // An instance is restarted only if no other one is still running.
-    const { wasLast: wasLastInstance } = exit
-    if (this.#options.scenario.restarts) return wasLastInstance
-    return this.#options.restarts && isApplicationCrash(exit)
+    if (scenario.restarts) return true
+    return restartsAfterCrash && exit.hasCrashed
   }
 }
 

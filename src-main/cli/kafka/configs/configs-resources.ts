@@ -47,6 +47,7 @@ const dynamicSourcesByType: Readonly<Record<ResourceType, readonly KafkaConfigSo
   clientMetrics: ['clientMetrics'],
 }
 
+/** In the protocol, the empty name stands for the default of all brokers. */
 const toResource = ({ type, name }: Entity): ConfigResource => {
   const resourceType = resourceTypes[type]
   if (resourceType === undefined) throw new CommandFailure(`${type} have no settings of this kind`)
@@ -61,6 +62,7 @@ const availabilityNotes: Readonly<Partial<Record<ResourceType, string>>> = {
   group: 'Group configs need Kafka 4.0 or later.',
 }
 
+/** Throws with a note on availability if the broker seems not to know the resource type. Other errors are left to the caller. */
 function throwIfUnsupportedType({ type }: ConfigResource, outcome: Outcome | undefined): void {
   const note = availabilityNotes[type]
   // INVALID_REQUEST has other causes too, so the message must be either the generic one, or about the resource type.
@@ -70,9 +72,16 @@ function throwIfUnsupportedType({ type }: ConfigResource, outcome: Outcome | und
     throw new CommandFailure(outcome.message, undefined, [note])
 }
 
+/** Throws if the request for this resource has failed. */
+function expectSuccess(api: string, resource: ConfigResource, outcome: Outcome | undefined): void {
+  throwIfUnsupportedType(resource, outcome)
+  // An authorization error gets a note on the missing permission. That note uses either `topic` or `group`, depending on the error.
+  expectDone(outcome, { api, topic: resource.name, group: resource.name })
+}
+
 export async function describeResources(context: ConfigsContext, entity: Entity): Promise<void> {
   const { given: flags, io } = context
-  // Load the metadata of all topics (null) only if topics are to be described.
+  // `topics` says which metadata to load: null means that of all topics.
   const client = await context.connect({ topics: entity.type === 'topics' ? null : [] })
   if (entity.type === 'topics' && typeof entity.name === 'string' && !client.cluster().topics.has(entity.name))
     return io.write(`The topic '${entity.name}' doesn't exist and doesn't have dynamic config.\n`)
@@ -86,18 +95,27 @@ export async function describeResources(context: ConfigsContext, entity: Entity)
   for (const name of names) {
     const resource = toResource({ type: entity.type, name })
     const response = byName.get(resource.name)
-    throwIfUnsupportedType(resource, response)
-    // Throws if the request has failed. The name is given as both topic and group, and the error message uses whichever applies.
-    expectDone(response, { api: 'DescribeConfigs', topic: resource.name, group: resource.name })
-    const dynamicSources = name === null ? ['brokersDefault'] : dynamicSourcesByType[resource.type]
-    const isLogger = resource.type === 'brokerLogger'
-    const configs = (response?.configs ?? []).filter(it => flags.all || isLogger || dynamicSources.includes(it.source))
-    const sorted = [...configs].sort((a, b) => (a.name < b.name ? -1 : 1))
-    if (flags.json)
-      jsonEntries.push({ type: entity.type, name, configs: Object.fromEntries(sorted.map(it => [it.name, it.value])) })
-    else await io.write(`${formatHeading(entity.type, name, flags.all)}\n${sorted.map(it => `  ${formatConfig(it)}\n`).join('')}`)
+    expectSuccess('DescribeConfigs', resource, response)
+    const configs = selectConfigs(response?.configs ?? [], resource.type, { isEntityDefault: name === null, showsAll: flags.all })
+    if (flags.json) {
+      jsonEntries.push({ type: entity.type, name, configs: Object.fromEntries(configs.map(it => [it.name, it.value])) })
+    } else {
+      const configLines = configs.map(it => `  ${formatConfig(it)}\n`)
+      await io.write(`${formatHeading(entity.type, name, flags.all)}\n${configLines.join('')}`)
+    }
   }
   if (flags.json) await io.write(`${JSON.stringify(jsonEntries, null, 2)}\n`)
+}
+
+/** Returns the configs to print, sorted by name. Without --all, those are the dynamic ones, but loggers are always listed in full. */
+function selectConfigs(
+  configs: readonly ConfigValue[],
+  resourceType: ResourceType,
+  { isEntityDefault, showsAll }: { readonly isEntityDefault: boolean; readonly showsAll: boolean },
+): ConfigValue[] {
+  const dynamicSources: readonly KafkaConfigSource[] = isEntityDefault ? ['brokersDefault'] : dynamicSourcesByType[resourceType]
+  const isShown = ({ source }: ConfigValue) => showsAll || resourceType === 'brokerLogger' || dynamicSources.includes(source)
+  return configs.filter(isShown).sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
 function formatHeading(type: EntityType, name: string | null, showsAllConfigs: boolean): string {
@@ -135,6 +153,7 @@ async function listEntityNames(client: KafkaClient, { type, name }: Entity): Pro
       ])
       return [...new Set([...configuredIds, ...groups.map(it => it.groupId)])].sort()
     }
+    // Of the types that this file handles, only `client-metrics` remains.
     default:
       return clientMetricsNames(client)
   }
@@ -155,20 +174,17 @@ async function listResourceNames(client: KafkaClient, resourceType: number): Pro
 export async function alterResource(context: ConfigsContext, entity: Entity, { set, remove }: ConfigAlterations): Promise<void> {
   const isTopic = entity.type === 'topics'
   const client = await context.connect({ topics: isTopic ? [entity.name ?? ''] : [] })
-  const { name } = toResource(entity)
-  // `expectVisible` throws if the user is not authorized for the topic.
-  if (isTopic) expectVisible(name, client.cluster().topics.get(name))
-  if (isTopic && client.cluster().topics.get(entity.name ?? '')?.error !== 'NONE')
-    throw new CommandFailure(`The topic '${entity.name}' does not exist.`)
+  const resource = toResource(entity)
+  if (isTopic) {
+    const topic = client.cluster().topics.get(resource.name)
+    // `expectVisible` throws if the user is not authorized for the topic, which would otherwise be reported as missing.
+    expectVisible(resource.name, topic)
+    if (topic?.error !== 'NONE') throw new CommandFailure(`The topic '${entity.name}' does not exist.`)
+  }
   const changes = [
     ...set.map(([key, value]) => ({ name: key, operation: 'set' as const, value })),
     ...remove.map(key => ({ name: key, operation: 'remove' as const, value: null })),
   ]
-  const outcome = await alterConfigs(client, toResource(entity), changes)
-  throwIfUnsupportedType(toResource(entity), outcome)
-  expectDone(outcome, {
-    api: 'IncrementalAlterConfigs',
-    topic: name,
-    group: name,
-  })
+  const outcome = await alterConfigs(client, resource, changes)
+  expectSuccess('IncrementalAlterConfigs', resource, outcome)
 }

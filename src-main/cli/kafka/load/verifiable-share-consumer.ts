@@ -1,3 +1,5 @@
+// Implements the equivalent of kafka-verifiable-share-consumer.sh. It consumes a topic in a share group, and prints what it has received
+// and acknowledged as lines of JSON, which a test can check.
 import { alterConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { SharedRecords, ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
@@ -37,23 +39,23 @@ export const verifiableShareConsumer = command({
     const inlineProperties: string[] = []
     const properties = commandProperties(io, options['command-config'], inlineProperties)
     const { client, join } = await connectToShare(context, { topic, groupId }, properties)
-    // Acknowledgement results arrive between polls, so all lines are buffered to keep their order.
-    const lines: string[] = []
-    const emit = (name: string, fields: object = {}) =>
-      void lines.push(`${JSON.stringify({ timestamp: Date.now(), name, ...fields })}\n`)
-    const flush = () => io.write(lines.splice(0).join(''))
+    const { emit, flush } = createEventBuffer(output => io.write(output))
     emit('startup_complete')
     const strategy = options['offset-reset-strategy']?.toLowerCase() ?? ''
-    if (strategy !== '')
-      emit('offset_reset_strategy_set', { offsetResetStrategy: await setOffsetResetStrategy(client, groupId, strategy) })
+    if (strategy !== '') {
+      await setOffsetResetStrategy(client, groupId, strategy)
+      emit('offset_reset_strategy_set', { offsetResetStrategy: strategy })
+    }
     let acknowledgedCount = 0
-    // Joins the share group. The callback receives the broker's responses to acknowledgements.
-    const consumer = join(results => {
+    const printsCountsByType = options['ack-pattern'] !== undefined
+    // The consumer calls this whenever a broker has responded to acknowledgements. The loop below ends once enough have succeeded.
+    const onAcknowledged = (results: readonly AcknowledgementResult[]) => {
       for (const event of results.map(toAcknowledgedEvent).filter(it => it.count > 0)) {
-        emit('offsets_acknowledged', options['ack-pattern'] === undefined ? { ...event, ackTypeCounts: undefined } : event)
+        emit('offsets_acknowledged', printsCountsByType ? event : { ...event, ackTypeCounts: undefined })
         if (event.success) acknowledgedCount += event.count
       }
-    })
+    }
+    const consumer = join(onAcknowledged)
     const isDone = (): boolean => io.signal.aborted || (maxMessages >= 0 && acknowledgedCount >= maxMessages)
     try {
       while (!isDone()) {
@@ -64,6 +66,7 @@ export const verifiableShareConsumer = command({
         emit('records_consumed', toConsumedEvent(polled))
         await flush()
         await acknowledge(consumer, polled, pattern)
+        // `commit` sends the acknowledgements. In the mode `auto`, the next poll sends them.
         if (mode === 'sync') await consumer.commit()
         if (mode === 'async') void consumer.commit()
       }
@@ -74,6 +77,15 @@ export const verifiableShareConsumer = command({
     }
   },
 })
+
+/** `emit` adds an event, and `flush` writes those added so far. Some events come from a callback, so buffering keeps them in order. */
+function createEventBuffer(write: (output: string) => Promise<void>) {
+  const lines: string[] = []
+  const emit = (name: string, fields: object = {}): void => {
+    lines.push(`${JSON.stringify({ timestamp: Date.now(), name, ...fields })}\n`)
+  }
+  return { emit, flush: () => write(lines.splice(0).join('')) }
+}
 
 function parseAckPattern(input: string, mode: string): readonly AcknowledgeType[] {
   if (input.trim() === '') return ['accept']
@@ -87,20 +99,25 @@ function parseAckPattern(input: string, mode: string): readonly AcknowledgeType[
   return pattern
 }
 
-/** Acknowledges each record with the type that its offset selects from the pattern. After `renew`, it repeats that with the next type. */
+/**
+ * Acknowledges each record with the type that its offset selects from the pattern. `renew` only extends a record's lock, so such a record
+ * is acknowledged again in another round, with the pattern's next type.
+ * Example: with `accept,renew,reject`, offset 0 is accepted, offset 1 is renewed and then rejected, and offset 2 is rejected.
+ */
 async function acknowledge(consumer: ShareReader, polled: readonly SharedRecords[], pattern: readonly AcknowledgeType[]) {
   let pending = polled.flatMap(partitionRecords => partitionRecords.records.map(record => ({ partitionRecords, record })))
-  for (let step = 0; pending.length > 0; step++) {
-    const typeAt = (offset: number) => pattern[(offset + step) % pattern.length] ?? 'accept'
+  for (let round = 0; pending.length > 0; round++) {
+    const typeAt = (offset: number) => pattern[(offset + round) % pattern.length] ?? 'accept'
     for (const { partitionRecords, record } of pending) partitionRecords.acknowledge(record, typeAt(record.offset))
     pending = pending.filter(it => typeAt(it.record.offset) === 'renew')
+    // Send the renewals before those records are acknowledged again.
     if (pending.length > 0) await consumer.commit()
   }
 }
 
-async function setOffsetResetStrategy(client: KafkaClient, name: string, value: string): Promise<string> {
-  expectDone(await alterConfigs(client, { type: 'group', name }, [{ name: 'share.auto.offset.reset', operation: 'set', value }]))
-  return value
+async function setOffsetResetStrategy(client: KafkaClient, groupId: string, strategy: string): Promise<void> {
+  const change = { name: 'share.auto.offset.reset', operation: 'set', value: strategy } as const
+  expectDone(await alterConfigs(client, { type: 'group', name: groupId }, [change]))
 }
 
 const decodeText = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString()
@@ -126,6 +143,7 @@ function toConsumedEvent(polled: readonly SharedRecords[]): object {
   return { count: partitions.reduce((sum, it) => sum + it.count, 0), partitions }
 }
 
+/** Lists the acknowledged offsets one by one. The type `gap` marks offsets without a record, so those are left out. */
 function toAcknowledgedEvent({ topic, partition, acknowledgements, error }: AcknowledgementResult) {
   const acknowledged = acknowledgements
     .filter(it => it.type !== 'gap')

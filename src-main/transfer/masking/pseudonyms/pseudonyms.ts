@@ -1,9 +1,8 @@
-// Creates pseudonyms and caches them for each domain. A domain is a group of fields in which equal values get equal pseudonyms.
-// Times are a special case. An event time, such as `createdAt`, is shifted by the same number of days as all other event times.
-// Any other time, such as a birthday, gets an unrelated pseudonym. `domain.eventTimes` says how event times are recognized: `by schema`,
-// `by name` of the field, or `by value`, which means that they are within 30 days of their record's timestamp. In the last case, the same
-// text can be either: `2026-03-09` is an event time in a record of March 2026, but not in a record of a year later.
-// A value's `LeafType` is `text`, `number`, `hex` (bytes), or the unit of a time, such as `days` or `millis`.
+// Creates the pseudonyms that replace private values, and caches them for each domain. A domain is a group of fields in which equal values
+// get equal pseudonyms. A value is passed as text, together with its `LeafType`: `text`, `number`, `hex` (bytes), or a unit of time.
+//
+// A time is replaced in one of two ways. An event time, such as `createdAt`, is shifted by the same number of days as all other event
+// times, which keeps the order of events. Any other time, such as a birthday, gets an unrelated pseudonym.
 import { createPseudonym } from './create-pseudonym.ts'
 import { isDateNear, mayBeTime } from './date-text.ts'
 import { deriveShiftDays, findUnitNearTimestamp } from './dates.ts'
@@ -39,7 +38,7 @@ export interface DomainPseudonyms {
   timeCaches: Caches
 }
 
-/** Creates and caches pseudonyms. A pseudonym depends only on the secret, the partition filters, the value and its domain. */
+/** With the same secret and partition filters, a value always gets the same pseudonym in its domain, unless it may be an event time. */
 export class Pseudonyms {
   readonly shiftDays: number
   readonly #keyring: Keyring
@@ -57,11 +56,20 @@ export class Pseudonyms {
   /** Returns the pseudonym of a value. `timestampMs` is the timestamp of the value's record. */
   get(text: string, declaredType: LeafType, fieldDomain: Domain, timestampMs = noTimestamp): string {
     const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && declaredType !== 'hex' && mayBeTime(text, declaredType)
-    if (!dependsOnTimestamp) return this.#getCached('caches', text, declaredType, fieldDomain)
-    // A number near the timestamp is treated as if a schema had declared it to be a time.
+    return dependsOnTimestamp
+      ? this.#getForPossibleEventTime(text, declaredType, fieldDomain, timestampMs)
+      : this.#getCached('caches', text, declaredType, fieldDomain)
+  }
+
+  /**
+   * In a domain that recognizes event times `by value`, a time counts as one if it is within 30 days of its record's timestamp. So the same
+   * text can have two pseudonyms: `2026-03-09` is shifted in a record of March 2026, but not in a record of a year later.
+   */
+  #getForPossibleEventTime(text: string, declaredType: LeafType, fieldDomain: Domain, timestampMs: number): string {
+    // A number near the timestamp gets a unit of time as its type. Each type has its own cache, which keeps its two pseudonyms apart.
     const type = findUnitNearTimestamp(text, timestampMs) ?? declaredType
     const isRecentDate = isDateNear(text, declaredType, timestampMs)
-    // A recent date is not cached, because the same text gets another pseudonym in a record of another month.
+    // A date near the timestamp keeps its type. It is not cached, because its two pseudonyms would share one entry.
     return isRecentDate
       ? this.#create(text, type, fieldDomain, isRecentDate)
       : this.#getCached('timeCaches', text, type, fieldDomain)
@@ -69,8 +77,8 @@ export class Pseudonyms {
 
   #getCached(cacheName: 'caches' | 'timeCaches', text: string, type: LeafType, fieldDomain: Domain): string {
     if (fieldDomain.rarelyRepeats === true) return this.#create(text, type, fieldDomain)
-    const fieldPseudonyms = this.forDomain(fieldDomain)
-    const cache = getCache(fieldPseudonyms[cacheName], type)
+    const domainPseudonyms = this.forDomain(fieldDomain)
+    const cache = getCache(domainPseudonyms[cacheName], type)
     const cachedPseudonym = cache.get(text)
     if (cachedPseudonym !== undefined) return cachedPseudonym
 
@@ -80,7 +88,7 @@ export class Pseudonyms {
     const countsAsMasked = pseudonym !== text || isZero(text)
     if (countsAsMasked) {
       const addedBytes = cache.set(text, pseudonym)
-      this.#limitCaches(fieldPseudonyms, addedBytes)
+      this.#limitCaches(domainPseudonyms, addedBytes)
     }
     return pseudonym
   }
@@ -112,6 +120,7 @@ export class Pseudonyms {
     return newEntry
   }
 
+  /** `createPseudonym` calls this for a hexadecimal id, such as a UUID, within a longer text. */
   readonly #replaceHexId = (id: string): string => this.get(id, 'text', hexIdDomain)
 
   /** Charges the bytes to the budget of the domain. If that exceeds the budget, all caches that share it are cleared. */
@@ -142,7 +151,8 @@ function getCache(caches: Caches, type: LeafType): PseudonymCache {
  */
 function isEventTime(type: LeafType, { eventTimes }: Domain, isRecentDate: boolean): boolean {
   if (eventTimes === undefined) return false
+  const hasNameOfEventTime = eventTimes === 'by name'
   // A schema's plain date may be a birthday, but its timestamps are taken to be event times.
   const hasTimeOfDay = type !== 'days' && isTimeUnit(type)
-  return isRecentDate || eventTimes === 'by name' || hasTimeOfDay
+  return isRecentDate || hasNameOfEventTime || hasTimeOfDay
 }

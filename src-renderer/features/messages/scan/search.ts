@@ -57,13 +57,16 @@ export function findFinishedPart(text: string): string {
 
 /** Returns the position of the first term that has a regular expression, or an operator without a value. */
 function findUnfinishedTermStart(text: string, tokens: ParsedQuery['tokens']): number | undefined {
-  const unfinishedIndex = tokens.findIndex(({ kind }, index) => {
-    const next = tokens[index + 1]
-    // As in `city:(Lagos OR Lima)`.
-    const isFollowedByValueGroup = next !== undefined && text[next.from] === '(' && tokens[index + 2]?.kind !== 'field'
-    const lacksValue = kind === 'operator' && next?.kind !== 'value' && !isFollowedByValueGroup
-    return kind === 'regex' || lacksValue
-  })
+  const hasValueAfter = (operatorIndex: number): boolean => {
+    const next = tokens[operatorIndex + 1]
+    if (next === undefined) return false
+    if (next.kind === 'value') return true
+    // A group of values counts too, as in `city:(Lagos OR Lima)`. A parenthesis with a field after it starts another condition instead.
+    return text[next.from] === '(' && tokens[operatorIndex + 2]?.kind !== 'field'
+  }
+  const unfinishedIndex = tokens.findIndex(
+    ({ kind }, index) => kind === 'regex' || (kind === 'operator' && !hasValueAfter(index)),
+  )
   if (unfinishedIndex === -1) return undefined
   const startsWithField = tokens[unfinishedIndex - 1]?.kind === 'field'
   return tokens[startsWithField ? unfinishedIndex - 1 : unfinishedIndex]?.from
@@ -81,23 +84,30 @@ function findTrailingMinus(text: string, tokens: ParsedQuery['tokens']): number 
  */
 export function activeSearch({ draft, submitted }: Search): Search['submitted'] {
   if (submitted === null || isSameDraft(draft, submitted)) return submitted
-  const typed = findFinishedPart(draft.text)
-  const isExtended = typed.startsWith(submitted.text) && findFinishedPart(submitted.text) === submitted.text
-  if (!isExtended || draft.caseSensitive !== submitted.caseSensitive) return null
-  const added = typed.slice(submitted.text.length)
-  const rootKind = parseQuery(typed).root?.kind
-  // Plain words only get more specific as they grow. Any other query must gain a separate term, and not one that is joined by OR.
-  const addsRequiredTerm = added.startsWith(' ') && rootKind !== 'or'
-  const onlyNarrows = added === '' || rootKind === 'words' || addsRequiredTerm
-  return onlyNarrows ? submitted : null
+  const typedText = findFinishedPart(draft.text)
+  const keepsHits = isNarrowerOrEqual(typedText, submitted.text) && draft.caseSensitive === submitted.caseSensitive
+  return keepsHits ? submitted : null
 }
 
-/** Returns the query that filters the table's rows, whether they are search hits or ordinary messages. */
+/** Whether the typed query continues the submitted one, and can only match records that the submitted one matches too. */
+function isNarrowerOrEqual(typedText: string, submittedText: string): boolean {
+  if (!typedText.startsWith(submittedText)) return false
+  // A query with a part that does not apply while typing, such as a regular expression, cannot be continued.
+  if (findFinishedPart(submittedText) !== submittedText) return false
+  const addedText = typedText.slice(submittedText.length)
+  const rootKind = parseQuery(typedText).root?.kind
+  // Plain words only get more specific as they grow, as from `ord` to `order`.
+  if (addedText === '' || rootKind === 'words') return true
+  // Any other query must gain a separate term, and not one that is joined by OR. Extending `id=5` to `id=50` would match other records.
+  return addedText.startsWith(' ') && rootKind !== 'or'
+}
+
+/** Returns the query that filters the table's rows. It is empty if the rows are already the hits of exactly that query. */
 export function findTypedFilterText(search: Search): string {
   const active = activeSearch(search)
   if (active !== null && isSameDraft(search.draft, active)) return ''
-  const typed = findFinishedPart(search.draft.text)
-  return typed === active?.text ? '' : typed
+  const typedText = findFinishedPart(search.draft.text)
+  return typedText === active?.text ? '' : typedText
 }
 
 /** A link must not make the UI run code. In an invalid query, everything that could become code once it is corrected is dropped. */
@@ -125,7 +135,10 @@ export function searchToUrlState(search: Search): SearchUrlState {
   }
 }
 
-/** A query with a regular expression is only put into the field and not submitted, because it could keep a worker busy. */
+/**
+ * Restores the search from a URL. A query with a regular expression is only put into the field and not submitted, because it could keep a
+ * worker busy.
+ */
 export function searchFromUrlState(state: SearchUrlState, nowMs: number): Search {
   if (state.query === undefined && state.draft === undefined) return searchFromLegacyLink(state, nowMs)
   const caseSensitive = state.case === 'match'
@@ -133,6 +146,7 @@ export function searchFromUrlState(state: SearchUrlState, nowMs: number): Search
   return {
     draft: { text: removeCode(state.draft) || text, caseSensitive },
     submitted: hasRegex(parseQuery(text).root) ? null : searchFor({ text, caseSensitive }, nowMs).submitted,
+    // The parameter `search` comes from a link of an earlier release. It is kept only if it can be read.
     linked: readLegacyLink(state.search) === null ? undefined : state.search,
   }
 }
@@ -144,8 +158,11 @@ export function searchFromUrlState(state: SearchUrlState, nowMs: number): Search
 function searchFromLegacyLink({ filter, typed, search }: SearchUrlState, nowMs: number): Search {
   const narrowingFilter = filter === undefined ? readLegacyLink(typed) : readLegacyDraft({ text: filter })
   const legacySearch = readLegacyLink(search)
-  const query = legacySearch === null || narrowingFilter !== null ? undefined : filterToQuery(legacySearch)
-  if (query !== undefined) return searchFor(query, nowMs)
-  const draft = (narrowingFilter && filterToQuery(narrowingFilter)) ?? emptyDraft
-  return { draft, submitted: null, linked: legacySearch === null ? undefined : search }
+  if (legacySearch !== null && narrowingFilter === null) {
+    // `filterToQuery` returns undefined for a search that no query can express. Such a search becomes `linked` too.
+    const query = filterToQuery(legacySearch)
+    if (query !== undefined) return searchFor(query, nowMs)
+  }
+  const narrowingDraft = narrowingFilter === null ? undefined : filterToQuery(narrowingFilter)
+  return { draft: narrowingDraft ?? emptyDraft, submitted: null, linked: legacySearch === null ? undefined : search }
 }
