@@ -1,9 +1,13 @@
 // Tracks which clients a broker has authenticated ("signed in") or rejected, so that the user can see how applications react to a security
-// change, or to an injected security fault such as an expired certificate.
+// change, or to an injected security fault such as an expired certificate. It keeps three kinds of data:
+// - For each client, its last authentication and its last rejection (a "refusal").
+// - The TLS handshakes that clients have abandoned, which may mean that they distrust the broker's certificate.
+// - The periods in which handshakes succeeded. Later, an abandoned handshake is taken to be harmless if its address got past TLS on any
+//   broker at about the same time.
 import type { Client, ClientTracker } from './clients.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 
-/** The authentication and authorization results of a client. Rows with the same address, client id and user are merged. */
+/** The authentication and authorization results of a client. A client is identified by its address, client id and user. */
 export interface ClientAccess {
   /** The client's address, without a port. */
   readonly host: string
@@ -41,6 +45,7 @@ export interface AbandonedHandshakes extends Pick<ClientRefusal, 'listener' | 'r
 export interface AccessActivity {
   readonly clients: readonly ClientAccess[]
   readonly abandoned: readonly AbandonedHandshakes[]
+  /** The periods in which clients got past the TLS handshake, oldest first. */
   readonly reached: readonly HandshakePeriod[]
 }
 
@@ -57,12 +62,13 @@ type Mutable<Row> = { -readonly [Field in keyof Row]: Row[Field] }
 
 const rowsMax = 200
 const reasonCharsMax = 400
+const secondMs = 1_000
 
 interface Authentication {
   lastMs: number
-  /** Whether the client was already authenticated at the last reset (`beginAgain`). */
-  wasThereBefore: boolean
-  /** When such a client first authenticated again. */
+  /** Whether the client had already authenticated before the last reset (`beginAgain`), and so is expected to come back. */
+  predatesReset: boolean
+  /** When such a client first authenticated after the reset. Null for all others. */
   backAtMs: number | null
 }
 
@@ -78,8 +84,10 @@ export class AuthenticationTracker {
   }
 
   signedIn(client: Client, nowMs: number): void {
-    const { wasThereBefore = false, backAtMs = null } = this.#authentications.get(client) ?? {}
-    this.#authentications.set(client, { lastMs: nowMs, wasThereBefore, backAtMs: wasThereBefore ? (backAtMs ?? nowMs) : null })
+    const previous = this.#authentications.get(client)
+    const predatesReset = previous?.predatesReset ?? false
+    const backAtMs = predatesReset ? (previous?.backAtMs ?? nowMs) : null
+    this.#authentications.set(client, { lastMs: nowMs, predatesReset, backAtMs })
     this.#noteHandshake(client.identity.host, nowMs)
   }
 
@@ -99,70 +107,72 @@ export class AuthenticationTracker {
   }
 
   abandoned(host: string, why: Pick<ClientRefusal, 'listener' | 'reason'>, nowMs: number): void {
-    const key = `${Math.floor(nowMs / 1_000)} ${host} ${why.listener} ${why.reason}`
+    const second = Math.floor(nowMs / secondMs)
+    const key = `${second} ${host} ${why.listener} ${why.reason}`
     const row = this.#abandoned.get(key) ?? this.#abandoned.add(key, { host, ...why, count: 0, firstMs: nowMs, lastMs: nowMs })
     row.count += 1
     row.lastMs = nowMs
   }
 
   /**
-   * Resets the tracker, for example when a fault starts. Rejections are cleared. Clients that are connected, or that the broker itself has
-   * disconnected, are remembered to see when they authenticate again. The others are forgotten.
+   * Resets the tracker, for example when a fault starts. Rejections are cleared. Connected clients are remembered, to see when they
+   * authenticate again, and the others are forgotten. But if an earlier fault is still active, it may be keeping clients from connecting,
+   * so all of them are remembered.
    */
-  beginAgain(wereDisconnectedByBroker = false): void {
+  beginAgain(hasActiveFault = false): void {
     this.#rejections.clear()
     this.#abandoned.clear()
     this.#handshakePeriods = []
     for (const client of this.#clients.table.allRows()) {
       const authentication = this.#authentications.get(client)
       if (authentication === undefined) continue
-      if (wereDisconnectedByBroker || client.connections > 0)
-        this.#authentications.set(client, { ...authentication, wasThereBefore: true, backAtMs: null })
+      if (hasActiveFault || client.connections > 0)
+        this.#authentications.set(client, { ...authentication, predatesReset: true, backAtMs: null })
       else this.#authentications.delete(client)
     }
   }
 
+  /** A client that has been both authenticated and rejected has two rows here. They are merged later, with those of other brokers. */
   activity(): AccessActivity {
-    const signedIn = this.#clients.table.allRows().flatMap((client): ClientAccess[] => {
-      const { host, clientId, user } = client.identity
-      // A client has a user but no recorded authentication if it uses a client certificate, or stayed connected during a reset.
-      const isConnectedAsUser = user !== '' && client.connections > 0
-      const authentication =
-        this.#authentications.get(client) ??
-        (isConnectedAsUser ? { lastMs: findLastConnectMs(client), backAtMs: null } : undefined)
-      if (authentication === undefined) return []
-      const { connections } = client
-      return [
-        {
-          host,
-          clientId,
-          user,
-          connections,
-          lastSignInMs: authentication.lastMs,
-          backAtMs: authentication.backAtMs,
-          refusal: null,
-        },
-      ]
-    })
-    const refused = this.#rejections
+    const authenticated = this.#clients.table.allRows().flatMap(client => this.#describeIfAuthenticated(client) ?? [])
+    const rejected = this.#rejections
       .allRows()
       .map(({ names, refusal }) => ({ ...names, connections: 0, lastSignInMs: null, backAtMs: null, refusal }))
     const abandoned = this.#abandoned.allRows().map(row => ({ ...row }))
-    return { clients: [...signedIn, ...refused], abandoned, reached: [...this.#handshakePeriods] }
+    return { clients: [...authenticated, ...rejected], abandoned, reached: [...this.#handshakePeriods] }
   }
 
-  /**
-   * Records a successful handshake. It extends the last period if that is of the same host and ended less than a second ago. At the limit,
-   * the two oldest periods are merged. That can hide a rejection, but never makes a healthy client look rejected.
-   */
+  #describeIfAuthenticated(client: Client): ClientAccess | undefined {
+    const { host, clientId, user } = client.identity
+    const { connections } = client
+    const row = { host, clientId, user, connections }
+    const authentication = this.#authentications.get(client)
+    if (authentication !== undefined)
+      return { ...row, lastSignInMs: authentication.lastMs, backAtMs: authentication.backAtMs, refusal: null }
+    // A client can have a user but no recorded authentication, for example if it uses a client certificate instead of SASL.
+    // The time at which it last connected is used instead.
+    const isConnectedAsUser = user !== '' && connections > 0
+    return isConnectedAsUser ? { ...row, lastSignInMs: findLastConnectMs(client), backAtMs: null, refusal: null } : undefined
+  }
+
+  /** Records a successful handshake. It extends the last period if that is of the same host and ended less than a second ago. */
   #noteHandshake(host: string, nowMs: number): void {
-    const last = this.#handshakePeriods.at(-1)
-    if (last?.host === host && nowMs - last.lastMs < 1_000) this.#handshakePeriods.splice(-1, 1, { ...last, lastMs: nowMs })
-    else this.#handshakePeriods.push({ host, firstMs: nowMs, lastMs: nowMs })
-    const [oldest, next] = this.#handshakePeriods
-    if (this.#handshakePeriods.length > rowsMax && oldest && next)
-      this.#handshakePeriods.splice(0, 2, { ...next, host: null, firstMs: oldest.firstMs })
+    const periods = this.#handshakePeriods
+    const last = periods.at(-1)
+    if (last?.host === host && nowMs - last.lastMs < secondMs) periods[periods.length - 1] = { ...last, lastMs: nowMs }
+    else periods.push({ host, firstMs: nowMs, lastMs: nowMs })
+    if (periods.length > rowsMax) mergeOldestTwo(periods)
   }
 }
 
+/**
+ * Bounds the list by merging instead of dropping. The merged period covers more time and any address, so it can only make more abandoned
+ * handshakes look harmless. Dropping a period could make a healthy client look as if it distrusted the certificate.
+ */
+function mergeOldestTwo(periods: HandshakePeriod[]): void {
+  const [oldest, next] = periods
+  if (oldest && next) periods.splice(0, 2, { host: null, firstMs: oldest.firstMs, lastMs: next.lastMs })
+}
+
+/** The counter `opened` has the client's opened connections, with the time of the last one. */
 const findLastConnectMs = (client: Client): number => client.tallies.opened.count('all', client.lastMs).lastMs

@@ -52,6 +52,8 @@ export interface HostTraffic {
 }
 
 const queryTimeoutMs = 5_000
+/** Queries that took nearly as long as their timeout count as timed out. */
+const timeoutToleranceMs = 100
 /** For `history` and `inFlight`. The UI polls every second, and one hanging broker must not delay the results of the others. */
 const pollTimeoutMs = 1_500
 /** Each row costs about 10 µs in its broker and as much in this thread, so larger results are cached for longer. */
@@ -111,7 +113,11 @@ export class BrokersTraffic implements HostTraffic {
       this.#alive.delete(handle)
       this.#lastExitMs = this.#nowMs()
     })
-    return { ...handle, stop: (...args) => save().then(() => handle.stop(...args)), kill: () => save().then(() => handle.kill()) }
+    return {
+      ...handle,
+      stop: (...args) => save().then(() => handle.stop(...args)),
+      kill: () => save().then(() => handle.kill()),
+    }
   }
 
   readonly query: HostTraffic['query'] = async query => {
@@ -130,15 +136,17 @@ export class BrokersTraffic implements HostTraffic {
     const startMs = performance.now()
     const results = await Promise.all(sources.map(source => fetchActivityInPages(source, scope, queryTimeoutMs)))
     // A result is undefined after a timeout, but also if its broker is still starting. Only the elapsed time tells the two cases apart.
-    const hasTimedOut = performance.now() - startMs >= queryTimeoutMs - 100
+    const hasTimedOut = performance.now() - startMs >= queryTimeoutMs - timeoutToleranceMs
     await this.#pastRuns.pendingSaves
     const responders = new Set(sources.filter((_, index) => results[index] !== undefined))
     // A broker that responded and was stopped meanwhile is also among the past runs, and must not be counted twice.
     const pastActivities = this.#pastRuns.listActivities(scope, { except: responders })
     const merged = await mergeActivityInSteps([...pastActivities, ...results.flatMap(it => it ?? [])], this.#nowMs())
+    // Brokers may have started or stopped during the awaits. Only those that were queried and are still running count as silent.
     const silentSources = [...this.#running.values()].filter(it => sources.includes(it) && !responders.has(it))
+    const timedOutCount = hasTimedOut ? silentSources.length : 0
     // `forgotten` counts what the activity lacks: evicted rows, plus 1 for each running broker that has timed out.
-    const activity = { ...merged, forgotten: merged.forgotten + (hasTimedOut ? silentSources.length : 0) }
+    const activity = { ...merged, forgotten: merged.forgotten + timedOutCount }
     this.#cache.set(scope, activity)
     return activity
   }
@@ -148,6 +156,7 @@ export class BrokersTraffic implements HostTraffic {
     const pastHistories = this.#pastRuns.listHistories(query)
     const sources = [...this.#running.values()]
     const brokerIds = [...this.#running.keys()]
+    // A stopping broker is no longer queried, and its history may not have been saved yet.
     const hasStoppingBroker = [...this.#alive].some(it => !sources.includes(it))
     const request = { name: 'history', args: [query] } satisfies TrafficQuery
     const results = await Promise.all(sources.map(it => queryTrafficSource<'history'>(it, request, pollTimeoutMs)))

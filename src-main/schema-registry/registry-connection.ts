@@ -1,5 +1,6 @@
 // Connects the built-in schema registry to the cluster in whose `_schemas` topic it stores its data. Normally the topic is opened, and
 // created if necessary, right away. A lazy registry waits until the first write, and until then responds as if it had no schemas.
+// The HTTP server passes its requests to a `RegistryService`, a set of routes. This file decides which service that is at any time.
 import { schemasTopic } from '../base/internal-topics.ts'
 import { type RegistryService, createService } from './http/registry-routes.ts'
 import { RegistryError } from './registry-error.ts'
@@ -18,6 +19,14 @@ interface OpenRegistry {
   readonly writer: Pick<SchemaWriter, 'write'>
 }
 
+/** What is needed to use and to close the registry that has opened the topic. */
+interface TopicSession {
+  /** The schemas and settings, in memory. */
+  readonly state: RegistryState
+  readonly writer: SchemaWriter
+  close(): Promise<unknown>
+}
+
 interface EmptyOptions {
   readonly clusterId: string
   /** Called for every request, because another registry may create the topic at any time. */
@@ -30,13 +39,19 @@ interface EmptyOptions {
 export function createEmptyService({ clusterId, hasTopic, open }: EmptyOptions): RegistryService {
   // There is no topic to catch up with yet, so a read simply runs.
   const log = { upToDate: async <T>(read: () => T): Promise<Awaited<T>> => await read() }
-  const writer: Pick<SchemaWriter, 'write'> = { write: async decide => await (await open()).writer.write(decide) }
-  const empty = createService({ state: new RegistryState(), log, writer }, clusterId)
+  const writer: Pick<SchemaWriter, 'write'> = {
+    // A write creates the topic, and is passed on to the registry that has opened it.
+    async write(decideChanges) {
+      const registry = await open()
+      return await registry.writer.write(decideChanges)
+    },
+  }
+  const emptyService = createService({ state: new RegistryState(), log, writer }, clusterId)
   return {
     log,
     router: {
       find(method, pathname) {
-        const emptyRoute = empty.router.find(method, pathname)
+        const emptyRoute = emptyService.router.find(method, pathname)
         return {
           ...emptyRoute,
           async handler(request) {
@@ -53,83 +68,118 @@ export function createEmptyService({ clusterId, hasTopic, open }: EmptyOptions):
 
 const retryBackoffMs = 1_000
 
-/** Connects the registry to a cluster. `serve` receives the routes to use from now on, or undefined while there is no connection. */
+/** Receives the routes to use from now on, or undefined while there is no connection. */
+type SetService = (service: RegistryService | undefined) => void
+
 export function createRegistryConnection(
-  { isLazy = false, signIn, network }: RegistryOptions,
-  serve: (service: RegistryService | undefined) => void,
+  options: RegistryOptions,
+  setService: SetService,
 ): Pick<SchemaRegistry, 'connect' | 'disconnect' | 'checkpoint'> {
-  /** The registry that has opened the topic, if any. */
-  let opened: { readonly state: RegistryState; readonly writer: SchemaWriter; close(): Promise<unknown> } | undefined
+  const connection = new RegistryConnection(options, setService)
+  return {
+    connect: bootstrap => connection.connect(bootstrap),
+    disconnect: () => connection.disconnect(),
+    checkpoint: async () => createCheckpoint(() => connection.session),
+  }
+}
+
+/** Calls of `connect` and `disconnect` may overlap, and the latest one wins. An earlier `connect` is then called superseded. */
+class RegistryConnection {
+  /** Set as soon as the topic is being opened, and still set if that fails. Cleared by `disconnect`. */
+  session: TopicSession | undefined
+  readonly #options: RegistryOptions
+  readonly #setService: SetService
   /** Only for a lazy registry: checks whether the topic exists. */
-  let lazyAdmin: Admin | undefined
-  /** The properties of the latest `connect` call. After each await, a call compares them with its own to see if it was superseded. */
-  let currentProperties: RegistryClientProperties | undefined
-  const disconnect = async () => {
-    const toClose = [opened, lazyAdmin]
-    opened = undefined
-    lazyAdmin = undefined
-    currentProperties = undefined
-    serve(undefined)
+  #lazyAdmin: Admin | undefined
+  /** Each `connect` call creates its own properties object, so this also identifies the latest call. */
+  #latestProperties: RegistryClientProperties | undefined
+
+  constructor(options: RegistryOptions, setService: SetService) {
+    this.#options = options
+    this.#setService = setService
+  }
+
+  async disconnect(): Promise<void> {
+    const toClose = [this.session, this.#lazyAdmin]
+    this.session = undefined
+    this.#lazyAdmin = undefined
+    this.#latestProperties = undefined
+    this.#setService(undefined)
     await Promise.all(toClose.map(it => it?.close()))
   }
-  const connect = async (bootstrap: string): Promise<void> => {
-    const closing = disconnect()
+
+  async connect(bootstrap: string): Promise<void> {
+    const { isLazy = false, signIn: getAuthenticationProperties, network } = this.#options
+    // The previous connection is awaited only after this call has become the latest, so that a later call can supersede it meanwhile.
+    const previousClosed = this.disconnect()
     const properties = {
-      ...signIn?.(),
+      ...getAuthenticationProperties?.(),
       'bootstrap.servers': bootstrap,
       'client.id': 'schema-registry',
       [networkProperty]: network,
     }
-    currentProperties = properties
-    await closing
-    // The cluster may have been stopped or changed in the meantime.
-    if (currentProperties !== properties) return
-    lazyAdmin = isLazy ? new Admin(properties) : undefined
-    const lazy = lazyAdmin && (await createLazyRegistry(lazyAdmin, () => open(properties)))
-    if (currentProperties !== properties) return
-    if (lazy?.isEmpty === true) serve(lazy.serving)
-    else await open(properties)
+    this.#latestProperties = properties
+    await previousClosed
+    if (this.#isSuperseded(properties)) return
+    if (isLazy) {
+      this.#lazyAdmin = new Admin(properties)
+      const { hasTopic, emptyService } = await prepareLazyRegistry(this.#lazyAdmin, () => this.#openTopic(properties))
+      if (this.#isSuperseded(properties)) return
+      // Even a lazy registry opens a topic that already exists. Otherwise the empty service opens it later, when it is needed.
+      if (!hasTopic) return this.#setService(emptyService)
+    }
+    await this.#openTopic(properties)
   }
-  const open = async (properties: RegistryClientProperties): Promise<OpenRegistry> => {
+
+  #isSuperseded(properties: RegistryClientProperties): boolean {
+    return this.#latestProperties !== properties
+  }
+
+  /** Creates the topic if it is missing, reads it, and starts to serve its contents. */
+  async #openTopic(properties: RegistryClientProperties): Promise<OpenRegistry> {
     // Close what a failed attempt may have left open.
-    await opened?.close()
-    if (currentProperties !== properties) throw new RegistryError(503, 'The schema registry connects to its cluster again.')
+    await this.session?.close()
+    // Unlike `connect`, this cannot just return, because an HTTP request to the empty service may be waiting for the registry.
+    if (this.#isSuperseded(properties)) throw new RegistryError(503, 'The schema registry connects to its cluster again.')
     const state = new RegistryState()
-    const log = new SchemaLog(properties, state, () => {
-      // The topic was deleted and perhaps recreated, so the schemas in memory are outdated.
-      if (opened === thisRegistry) void reconnect(properties['bootstrap.servers'])
-    })
+    // The log calls this later if the topic is deleted, and perhaps recreated. The schemas in memory are then outdated.
+    const onTopicDeleted = (): void => {
+      const isStillInUse = this.session?.state === state
+      if (isStillInUse) void this.#reconnect(properties['bootstrap.servers'])
+    }
+    const log = new SchemaLog(properties, state, onTopicDeleted)
     const writer = new SchemaWriter(properties, state, log)
-    const thisRegistry = { state, writer, close: () => Promise.all([writer.close(), log.close()]) }
-    opened = thisRegistry
+    const session = { state, writer, close: () => Promise.all([writer.close(), log.close()]) }
+    this.session = session
     const clusterId = await log.open()
     // Run an empty write now, because the first transaction creates an internal topic, which can take longer than an HTTP client waits.
     // A failure is ignored, since reading works without that topic.
     await writer.write(() => ({ changes: [], result: undefined })).catch(() => undefined)
     const service = createService({ state, log, writer }, clusterId)
-    if (opened === thisRegistry) serve(service)
+    if (this.session === session) this.#setService(service)
     return { serving: service, writer }
   }
-  const reconnect = async (bootstrap: string): Promise<void> => {
+
+  /** Retries for as long as there is a session. A failure to open the topic leaves one behind, and `disconnect` clears it. */
+  async #reconnect(bootstrap: string): Promise<void> {
     try {
-      await connect(bootstrap)
+      await this.connect(bootstrap)
     } catch {
       await new Promise(resolve => setTimeout(resolve, retryBackoffMs))
-      if (opened !== undefined) await reconnect(bootstrap)
+      if (this.session !== undefined) await this.#reconnect(bootstrap)
     }
   }
-  return { connect, disconnect, checkpoint: async () => createCheckpoint(() => opened) }
 }
 
 /**
  * Saves the registry's contents, and returns a function that restores them. The registry may reconnect in between, so its state and
  * writer are looked up each time.
  */
-function createCheckpoint(find: () => { readonly state: RegistryState; readonly writer: SchemaWriter } | undefined) {
+function createCheckpoint(getSession: () => TopicSession | undefined) {
   const requireOpen = () => {
-    const opened = find()
-    if (opened === undefined) throw new RegistryError(503, 'The schema registry is not connected to its cluster.')
-    return opened
+    const session = getSession()
+    if (session === undefined) throw new RegistryError(503, 'The schema registry is not connected to its cluster.')
+    return session
   }
   const saved = requireOpen().state.contents()
   return async () => {
@@ -139,14 +189,13 @@ function createCheckpoint(find: () => { readonly state: RegistryState; readonly 
 }
 
 interface LazyRegistry {
-  /** False if the cluster already has schemas. */
-  readonly isEmpty: boolean
-  /** Opens the registry when it is needed. */
-  readonly serving: RegistryService
+  readonly hasTopic: boolean
+  /** The routes to use until the topic has been opened. */
+  readonly emptyService: RegistryService
 }
 
-/** Leaves the cluster untouched until the first write. */
-async function createLazyRegistry(admin: Admin, open: () => Promise<OpenRegistry>): Promise<LazyRegistry> {
+/** Changes nothing on the cluster. The empty service calls `open` when it needs the topic, and concurrent requests share that call. */
+async function prepareLazyRegistry(admin: Admin, open: () => Promise<OpenRegistry>): Promise<LazyRegistry> {
   let opening: Promise<OpenRegistry> | undefined
   const openOnce = () => {
     opening ??= open().catch((error: unknown) => {
@@ -158,7 +207,10 @@ async function createLazyRegistry(admin: Admin, open: () => Promise<OpenRegistry
   }
   const hasTopic = () => admin.describeTopics([schemasTopic]).then(() => true, toFalseIfMissing)
   const { clusterId } = await admin.describeCluster()
-  return { isEmpty: !(await hasTopic()), serving: createEmptyService({ clusterId: clusterId ?? '', hasTopic, open: openOnce }) }
+  return {
+    hasTopic: await hasTopic(),
+    emptyService: createEmptyService({ clusterId: clusterId ?? '', hasTopic, open: openOnce }),
+  }
 }
 
 /** Returns false if the error means that the topic does not exist, and rethrows any other. */

@@ -1,3 +1,6 @@
+// Creates topics on a broker's own initiative, by sending CreateTopics to the controller. There are two paths:
+// - A single topic, such as an auto-created one or `__consumer_offsets`. Concurrent callers share one request, and get an error code.
+// - Several topics at once (`createAll`), as for the internal topics of a streams group. The caller gets a message for each failure.
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { MetadataView } from '../controller/image.ts'
 import { findCaseTwins } from '../controller/topic-names.ts'
@@ -38,6 +41,10 @@ export interface TopicCreators {
 }
 
 const reportedNamesMax = 1_000
+/** As a partition count or replication factor, this leaves the value to the controller. */
+const controllerDefault = -1
+/** The error code for a response that lacks the requested topic. */
+const unknownServerError = -1
 
 /**
  * META-13: a name is rejected if it differs from an existing topic's only in case. A Metadata response cannot give that reason, so the
@@ -46,8 +53,11 @@ const reportedNamesMax = 1_000
 function createCaseCollisionReporter({ logger, metadata }: TopicCreationOptions): (topic: string, error: string) => void {
   const reported = new Set<string>()
   return (topic, error) => {
-    if (reported.has(topic) || findCaseTwins(metadata.image(), topic).length === 0) return
-    dropOldest(reported.add(topic), reportedNamesMax)
+    if (reported.has(topic)) return
+    const differsOnlyInCase = findCaseTwins(metadata.image(), topic).length > 0
+    if (!differsOnlyInCase) return
+    reported.add(topic)
+    dropOldest(reported, reportedNamesMax)
     logger.write('warn', 'topic.creation-failed', { topic, error })
   }
 }
@@ -56,7 +66,7 @@ export function topicCreation(options: TopicCreationOptions): TopicCreators {
   const onInvalidName = createCaseCollisionReporter(options)
   /** Concurrent callers for the same topic share one request. */
   const pendingByName = new Map<string, Promise<KafkaErrorName>>()
-  const create = (topic: CreatableTopic): Promise<KafkaErrorName> => {
+  const createOrJoinPending = (topic: CreatableTopic): Promise<KafkaErrorName> => {
     const pending = pendingByName.get(topic.name)
     if (pending !== undefined) return pending
     const response = createOne(options, topic, onInvalidName).finally(() => pendingByName.delete(topic.name))
@@ -66,7 +76,8 @@ export function topicCreation(options: TopicCreationOptions): TopicCreators {
   const internalTopics: InternalTopics = {
     async ensure(plan) {
       if (options.metadata.image().topicsByName.has(plan.name)) return 'NONE'
-      const result = await create(topicFromPlan(plan))
+      const result = await createOrJoinPending(topicFromPlan(plan))
+      // Even after a successful creation, the caller must retry until this broker's own metadata has the topic.
       const exists = options.metadata.image().topicsByName.has(plan.name)
       if (exists) return 'NONE'
       options.logger.write('info', 'internal-topic.requested', { topic: plan.name, result })
@@ -75,14 +86,19 @@ export function topicCreation(options: TopicCreationOptions): TopicCreators {
   }
   return {
     internalTopics,
-    createWith: (name, configs) => create(topicFromPlan({ name, partitionCount: -1, replicationFactor: -1, configs })),
+    createWith: (name, configs) =>
+      createOrJoinPending(
+        topicFromPlan({ name, partitionCount: controllerDefault, replicationFactor: controllerDefault, configs }),
+      ),
     createAll: topics => createAll(options, topics),
     async createByName(names) {
       const toCreatableTopic = (name: string) => {
         const internalPlan = options.internalTopics.find(plan => plan.name === name)
         return internalPlan === undefined ? topicWithDefaults(name, options.defaults) : topicFromPlan(internalPlan)
       }
-      const results = await Promise.all(names.map(async name => [name, await create(toCreatableTopic(name))] as const))
+      const results = await Promise.all(
+        names.map(async name => [name, await createOrJoinPending(toCreatableTopic(name))] as const),
+      )
       return new Map(results)
     },
   }
@@ -92,6 +108,7 @@ function sendCreateTopics(
   { controller, timeoutMs }: TopicCreationOptions,
   topics: readonly CreatableTopic[],
 ): Promise<ResponseOf<typeof createTopics>> {
+  // CreateTopics has no top-level error code. If a topic has NOT_CONTROLLER, the channel resends the request to the new controller.
   const isNotController = (result: { errorCode: number }) => errorName(result.errorCode) === 'NOT_CONTROLLER'
   return controller.send(
     createTopics,
@@ -110,6 +127,7 @@ async function createAll(options: TopicCreationOptions, topics: readonly Creatab
   }
 }
 
+/** If the request itself fails, the result is the retriable COORDINATOR_NOT_AVAILABLE, whatever the kind of topic. */
 async function createOne(
   options: TopicCreationOptions,
   topic: CreatableTopic,
@@ -117,7 +135,7 @@ async function createOne(
 ): Promise<KafkaErrorName> {
   try {
     const response = await sendCreateTopics(options, [topic])
-    const error = errorName(response.topics[0]?.errorCode ?? -1)
+    const error = errorName(response.topics[0]?.errorCode ?? unknownServerError)
     if (error === 'INVALID_TOPIC_EXCEPTION') onInvalidName(topic.name, response.topics[0]?.errorMessage ?? error)
     return error
   } catch (error) {

@@ -17,53 +17,68 @@ import { findMetadataLog } from '../../log-files/metadata/find-metadata-log.ts'
 import { openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
 import { schemasTopic } from '../../base/internal-topics.ts'
 
-/** Lists the snapshots with the changes since each one. A snapshot is read only once, and checked for damage once per reader. */
+/** What one reader keeps between its calls. It is only valid while the paths still refer to the same files. */
+interface ReaderCache {
+  /** Changes when the cluster is reset or restored, and when the list of snapshots changes. */
+  readonly generation: string
+  readonly readClusterState: StateReader
+  /** The result of each snapshot's check, by folder: a description of its damage, or undefined if it is intact. */
+  readonly damageByFolder: Map<string, string | undefined>
+}
+
 export class SnapshotList {
   readonly #host: ClusterHost
-  /** A cache of the states of the most recently listed snapshots, by folder. */
+  /** The state of each usable snapshot, by folder. It never changes, so it is read only once, and all readers share it. */
   #snapshotStates = new Map<string, Promise<ComparedContent | undefined>>()
 
   constructor(host: ClusterHost) {
     this.#host = host
   }
 
-  /** Returns a function that lists the snapshots. Repeated calls read only what the brokers have appended since. */
+  /** Returns a reader: a function that lists the snapshots. Repeated calls read only what the brokers have appended since. */
   reader(): () => Promise<ListedSnapshot[]> {
-    let current: { readonly generation: string; readonly read: StateReader } | undefined
-    // The result of each snapshot's check, by folder: a description of its damage, or undefined if it is intact.
-    let damageByFolder = new Map<string, string | undefined>()
+    let cache: ReaderCache | undefined
     return async () => {
-      const { shape, snapshots, view } = this.#host
-      const saved = savedSnapshots(shape.dataDirectory)
-      // After a reset or a restore, the same paths refer to different files. These counters then change, and the caches start anew.
+      const { shape: clusterConfig, snapshots, view } = this.#host
+      const { dataDirectory, chosen: serverProperties } = clusterConfig
+      const saved = savedSnapshots(dataDirectory)
       const generation = `${view.value.replacements} ${snapshots.changes.value}`
-      if (current?.generation !== generation) {
-        current = { generation, read: createStateReader(shape.dataDirectory) }
-        damageByFolder = new Map()
-      }
-      const { read } = current
-      // A snapshot without a `description` cannot be used, and is neither checked nor read.
-      for (const { folder, description } of saved)
-        if (description !== undefined && !damageByFolder.has(folder)) damageByFolder.set(folder, findDamage(folder))
-      const checkedSnapshots = saved.map(it => withDamage(it, damageByFolder.get(it.folder)))
-      const usable = checkedSnapshots.filter(it => it.description !== undefined)
-      this.#snapshotStates = new Map(usable.map(it => [it.folder, this.#snapshotStates.get(it.folder) ?? readSnapshotState(it)]))
-      const pendingStates = Promise.all(checkedSnapshots.map(async it => await this.#snapshotStates.get(it.folder)))
-      // `shape.chosen` holds the server properties that the user has chosen in the settings.
-      const currentState = checkedSnapshots.length === 0 ? undefined : await read(shape.chosen ?? {})
-      const savedStates = await pendingStates
-      return checkedSnapshots.map((it, index) => ({ ...it.view, since: changesSince(savedStates[index], currentState) }))
+      if (cache?.generation !== generation)
+        cache = { generation, readClusterState: createStateReader(dataDirectory), damageByFolder: new Map() }
+      const { readClusterState, damageByFolder } = cache
+      const checkedSnapshots = saved.map(it => checkForDamage(it, damageByFolder))
+      const pendingStates = this.#readSnapshotStates(checkedSnapshots)
+      const clusterState = checkedSnapshots.length === 0 ? undefined : await readClusterState(serverProperties ?? {})
+      const snapshotStates = await pendingStates
+      return checkedSnapshots.map((it, index) => ({ ...it.view, since: changesSince(snapshotStates[index], clusterState) }))
     }
+  }
+
+  /** Returns the state of each snapshot, or undefined for an unusable one. Snapshots that are no longer listed leave the cache. */
+  #readSnapshotStates(snapshots: readonly SavedSnapshot[]): Promise<(ComparedContent | undefined)[]> {
+    const getOrReadState = (snapshot: SavedSnapshot) => this.#snapshotStates.get(snapshot.folder) ?? readSnapshotState(snapshot)
+    this.#snapshotStates = new Map(snapshots.filter(isUsable).map(it => [it.folder, getOrReadState(it)]))
+    return Promise.all(snapshots.map(async it => await this.#snapshotStates.get(it.folder)))
   }
 }
 
-const withDamage = (saved: SavedSnapshot, damage: string | undefined): SavedSnapshot =>
-  damage === undefined
-    ? saved
-    : { ...saved, view: { ...saved.view, problem: `This snapshot is damaged: ${damage}.` }, description: undefined }
+/** A snapshot has no `description` if it is damaged, or if this release cannot read it. Its `view.problem` then says why. */
+const isUsable = ({ description }: SavedSnapshot): boolean => description !== undefined
 
-const readSnapshotState = async ({ folder, description }: SavedSnapshot): Promise<ComparedContent | undefined> =>
-  description && (await createStateReader(brokersFolderOf(folder))(description.cluster.properties))
+/** Returns the snapshot, marked as unusable if its files are damaged. Each folder is checked only once. */
+function checkForDamage(snapshot: SavedSnapshot, damageByFolder: ReaderCache['damageByFolder']): SavedSnapshot {
+  const { folder } = snapshot
+  if (isUsable(snapshot) && !damageByFolder.has(folder)) damageByFolder.set(folder, findDamage(folder))
+  const damage = damageByFolder.get(folder)
+  if (damage === undefined) return snapshot
+  return { ...snapshot, view: { ...snapshot.view, problem: `This snapshot is damaged: ${damage}.` }, description: undefined }
+}
+
+async function readSnapshotState({ folder, description }: SavedSnapshot): Promise<ComparedContent | undefined> {
+  if (description === undefined) return undefined
+  const readState = createStateReader(brokersFolderOf(folder))
+  return await readState(description.cluster.properties)
+}
 
 /** `properties` are the user's server properties, which are stored elsewhere. Resolves with undefined if the files cannot be read. */
 type StateReader = (properties: Readonly<Record<string, string>>) => Promise<ComparedContent | undefined>
@@ -74,6 +89,7 @@ type StateReader = (properties: Readonly<Record<string, string>>) => Promise<Com
  */
 function createStateReader(folder: string): StateReader {
   let history: { readonly path: string; readonly log: ReturnType<typeof openMetadataHistory> } | undefined
+  // The partitions' files, and the groups that are stored in them. Undefined while the folder has no partition yet.
   let opened: { readonly directory: OpenedDirectory; readonly groups: Groups } | undefined
   async function read(properties: Readonly<Record<string, string>>): Promise<ComparedContent | undefined> {
     const path = findMetadataLog(folder)

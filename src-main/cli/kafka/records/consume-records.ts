@@ -1,3 +1,5 @@
+// What the CLI's consuming commands share: creating a consumer, polling it, and visiting the records in the polled batches. A command
+// may stop in the middle of a batch, so each step reports how far it got. The group then commits only what has been processed.
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { Shareable } from '../../../../broker-core/client/client-source.ts'
 import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
@@ -91,9 +93,8 @@ export function walkRecords(
 export type TakeRecords = (batches: PolledBatches) => Promise<Walked> | Walked
 
 /**
- * Polls a subscribed or assigned consumer until the signal aborts or `processBatches` is done. Then closes the consumer, which in a
- * group commits
- * the offset after the last processed record of each partition.
+ * Polls a subscribed or assigned consumer until the signal aborts or `processBatches` is done. Then closes the consumer. In a group,
+ * that commits the offset after the last processed record of each partition.
  */
 export async function pollUntilDone(
   consumer: KafkaConsumer,
@@ -107,17 +108,16 @@ export async function pollUntilDone(
     while (!signal.aborted) {
       const polled = await consumer.pollBatches()
       if (polled === undefined) continue
-      // Polling has moved the position past all of these batches. If the loop ends here, even by an exception, seek back to the first
-      // unprocessed record, so that closing does not commit too much.
-      let nextOffset = polled.fromOffset
-      let continues = false
+      // After an abort or an exception, none of the polled records counts as processed.
+      let progress: Walked = { nextOffset: polled.fromOffset, continues: false }
       try {
-        if (signal.aborted) break
-        ;({ nextOffset, continues } = await processBatches(polled))
+        if (!signal.aborted) progress = await processBatches(polled)
       } finally {
-        if (!continues) consumer.seek(polled, nextOffset)
+        // Polling has moved the position past all of these batches. If the loop ends here, seek back to the first unprocessed record
+        // of their partition, so that closing does not commit too much.
+        if (!progress.continues) consumer.seek(polled, progress.nextOffset)
       }
-      if (!continues) break
+      if (!progress.continues) break
       // Yield, so that the next fetch requests are sent before more records are processed.
       await setImmediate()
     }
@@ -127,6 +127,7 @@ export async function pollUntilDone(
   }
 }
 
+/** If closing takes too long, the consumer is abandoned. It may then not have committed or left its group. */
 async function closeWithin(consumer: KafkaConsumer, timeoutMs: number): Promise<void> {
   const isClosed = await Promise.race([consumer.close().then(() => true), setTimeout(timeoutMs, false, { ref: false })])
   if (!isClosed) await consumer.abandon()

@@ -52,13 +52,16 @@ export const browse = command({
   async run(context) {
     const { given, io } = context
     const savedView = await openRequestedView(context)
+    // 1. Decide what to read, and how to decode it.
     const { selection, usesDefaultLimit } = selectRecords(context, savedView)
     const { topic } = selection
     const registry = await findBrowseRegistry(context)
     const decoders = commandDecoders(given, io, registry, savedView?.schemas)
-    // This runs before connecting, so that an invalid decoder fails early. `client` is only read later, when records are decoded.
+    // This runs before connecting, so that an invalid decoder fails early. It gets a function for `client`, which is declared below,
+    // and calls that function only when records are decoded.
     const decoding = selectDecoding(getEffectiveOptions(context, savedView), decoders, { topic, client: () => client })
     const decodeFailures = createDecodeFailureCounter()
+    // 2. Connect, and prepare the output.
     const client = await context.connect({ topics: [topic] })
     const format = (record: BrowsedRecord) =>
       given.values
@@ -75,6 +78,7 @@ export const browse = command({
       progressPrinter.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsetCount)}`)
     // `watched` names the fields that the view shows, so that a note can report any that no record has.
     const request = { client, selection, decoding, signal: io.signal, onProgress, watched: savedView?.fields }
+    // 3. Print the records, and then the notes.
     let recordCount = 0
     try {
       const { notes, coverage } = await browseRecords(request, async records => {
@@ -110,6 +114,7 @@ async function openRequestedView({ given, io }: Context): Promise<BrowsedView | 
 /** The given options, with the view's settings in place of the missing ones. */
 const getEffectiveOptions = ({ given }: Context, savedView: BrowsedView | undefined): SelectionFlags => savedView?.flags ?? given
 
+/** Decides which records to read. A topic or an option on the command line takes precedence over the saved view. */
 function selectRecords(context: Context, savedView: BrowsedView | undefined) {
   const { given } = context
   const hasTopicArgument = parseTopics(context).length > 0
@@ -122,6 +127,7 @@ function selectRecords(context: Context, savedView: BrowsedView | undefined) {
     { ...getEffectiveOptions(context, savedView), newest: usesDefaultLimit ? newestDefault : given.newest },
     { newestMin: 0 },
   )
+  // The view's `range` has only the bounds that no option overrides, so it can be applied last.
   const viewSelection = savedView === undefined ? {} : { ...savedView.range, isolation: savedView.view.isolation }
   return { selection: { topic, ...parsedSelection, ...viewSelection }, usesDefaultLimit }
 }
@@ -132,7 +138,9 @@ const hasStart = ({ given }: Context, savedView: BrowsedView | undefined): boole
 /** Where the records go. A saved view sorts them, and therefore prints them only in `finish`. */
 interface Output {
   add(records: readonly BrowsedRecord[]): Promise<void>
+  /** Called after the last record, unless reading has failed. */
   finish?(): Promise<void>
+  /** Called in any case, to release what the output holds. */
   close?(): Promise<void>
 }
 

@@ -1,8 +1,12 @@
 // Compiles the terms of a query that treat a record as text: words and regular expressions.
 // A term matches if it occurs in any form in which the app shows the record: its raw text, its one-line row, or its decoded and
 // pretty-printed text. Example: `PAID` finds an Avro record with that enum value, although its bytes hold only an index.
-// Each filter also has a "screen": a quick check of the raw bytes that rules out records before they are decoded. Usually it looks for a
-// "needle", a piece of the term that does not depend on JSON formatting: for `"status": "SHIPPED"`, that is `SHIPPED`.
+//
+// Decoding is slow, so a filter first checks a record's raw bytes, and decodes only the records that pass. That check is its `screen`.
+// A screen may pass too many records, but never too few. An undefined screen passes all of them.
+//
+// The usual screen searches the bytes for a piece of the term, its `needle`. The whole term would not do: a user who sees
+// `"status": "SHIPPED"` must also find `"status":"SHIPPED"`. So the needle is the longest piece that formatting cannot change: `SHIPPED`.
 import { badInput } from '../../../base/failures.ts'
 import {
   formatHeader,
@@ -93,24 +97,24 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   }
 }
 
-/**
- * Matches the keys that are another encoding of the text, such as the four bytes of the integer 42 for `42`. A search that is limited to
- * keys tries this on every key. A search of the whole record tries it only on binary keys, and not on those that are shown as text.
- */
-function compileEncodedKeyTest(text: string, { in: scope, caseSensitive }: Scope, decoding: Decoding) {
+interface EncodedKeyTest {
+  readonly matches: (record: LogRecord) => boolean
+  /** Extends a screen so that it also passes the keys that `matches` accepts. */
+  readonly widenScreen: (screen: Screen | undefined) => Screen | undefined
+}
+
+/** Matches the keys that are another encoding of the text, such as the four bytes of the integer 42 for `42`. */
+function compileEncodedKeyTest(text: string, { in: scope, caseSensitive }: Scope, decoding: Decoding): EncodedKeyTest {
   const searchesKeys = partsByScope[scope].includes('key')
-  const searchesOnlyKeys = scope === 'key'
-  // Without any texts, the matcher matches no key.
-  const wantedTexts = searchesKeys ? [text] : []
-  const keyMatcher = compileKeyMatcher(wantedTexts, decoding, caseSensitive)
+  if (!searchesKeys) return { matches: () => false, widenScreen: screen => screen }
+  const keyMatcher = compileKeyMatcher([text], decoding, caseSensitive)
+  // A search that is limited to keys tries every key.
+  if (scope === 'key') return { matches: record => keyMatcher.matches(record.key), widenScreen: keyMatcher.widen }
+  // A search of the whole record tries only binary keys, and not those that are shown as text.
   return {
-    /**
-     * Extends a screen so that it also passes the keys that `matches` accepts. Binary keys without a schema pass every screen for text
-     * anyway. So if only binary keys are tried, it is enough to add those with a schema.
-     */
-    widenScreen: searchesOnlyKeys ? keyMatcher.widen : keyMatcher.widenForSchemaKeys,
-    matches: (record: LogRecord): boolean =>
-      record.key !== null && keyMatcher.matches(record.key) && (searchesOnlyKeys || decoding.isBinary('key', record.key, record)),
+    matches: record => record.key !== null && keyMatcher.matches(record.key) && decoding.isBinary('key', record.key, record),
+    // Binary keys without a schema pass every screen for text anyway, so it is enough to add those with a schema.
+    widenScreen: keyMatcher.widenForSchemaKeys,
   }
 }
 

@@ -16,6 +16,7 @@ export function useStripView(items: readonly StripItem[]) {
   // Null means the whole strip.
   const [zoomedView, setZoomedView] = useState<StripView | null>(null)
   const view = zoomedView ?? whole
+  // The animation calls this with the view for each frame. `hasArrived` is true for the last one.
   const onFrame = useLatestValue((next: StripView, hasArrived: boolean) => {
     const endsZoomedOut = hasArrived && next.from <= whole.from && next.to >= whole.to
     setZoomedView(endsZoomedOut ? null : next)
@@ -29,6 +30,7 @@ export function useStripView(items: readonly StripItem[]) {
     view,
     whole,
     isZoomed: zoomedView !== null && view.to - view.from < whole.to - whole.from,
+    /** Jumps to a view, without animation. */
     show: (next: StripView) => {
       animation.stop()
       setZoomedView(next)
@@ -53,8 +55,11 @@ interface MapViewOptions {
   readonly path: SeekPath | undefined
   /** The selected part. */
   readonly part: StoragePart
+  /** Null unless the user has opened the partition from the topic's map. */
   readonly entry: MapEntryPoint | null
+  /** Changes the selection, which then comes back as `part`. */
   readonly onPart: (part: StoragePart) => void
+  /** Reports the view once it has stopped moving. */
   readonly onView: (view: StripView) => void
 }
 
@@ -63,8 +68,9 @@ const debounceMs = 160
 const entryZoomFactor = 0.5
 
 /**
- * Keeps the view and the selection in sync. The map zooms to a part that was selected elsewhere, such as by a link or in a table, and the
- * selection follows when the user zooms or pans.
+ * Keeps the view and the selection in sync, in both directions. Two refs keep the directions from triggering each other:
+ * - The view follows a part that was selected elsewhere, such as by a link or in a table. It stays if that part is already `shownPart`.
+ * - The selection follows the view, but only if `isMovedByUser`, and not after the map has zoomed to a part by itself.
  */
 export function useMapView(
   strip: ReturnType<typeof useStripView>,
@@ -74,8 +80,10 @@ export function useMapView(
   /** The part that the map is already showing. Null until the first one is shown. */
   const shownPart = useRef<StoragePart | null>(null)
   const isMovedByUser = useRef(false)
+  // Null while the view is moving.
   const settledView = useDebounced(view, debounceMs)
 
+  /** Selects a part without zooming to it. */
   const select = (next: StoragePart) => {
     shownPart.current = next
     onPart(next)
@@ -83,17 +91,19 @@ export function useMapView(
   /** Wraps a way to move the view, so that the selection follows the move. */
   const asUserMove = (move: (next: StripView) => void) => (next: StripView) => {
     isMovedByUser.current = true
+    // This also cancels a zoom that is still waiting for the selected part to load.
     shownPart.current = part
     move(next)
   }
   const zoomTo = (target: StoragePart) => {
-    // If the target is not loaded yet, the view is not final: it only triggers the loading, and the map zooms again afterwards.
-    // If the target does not exist, the resolved part is one that encloses it.
-    const { view: next, isFinal, part: resolvedPart } = viewOfSeek(path, target, whole) ?? viewOfPart(layers, target, whole)
+    // If the target is the batch that a lookup has found, the zoom shows all the bytes that the lookup has scanned.
+    const zoom = viewOfSeek(path, target, whole) ?? viewOfPart(layers, target, whole)
     isMovedByUser.current = false
-    if (isFinal) shownPart.current = resolvedPart
-    animateTo(next)
-    if (!isSamePart(resolvedPart, target)) onPart(resolvedPart)
+    // A zoom is not final if it only triggers loading the target. `shownPart` then stays, so the map zooms again when `layers` change.
+    if (zoom.isFinal) shownPart.current = zoom.part
+    animateTo(zoom.view)
+    // If the target's segment no longer exists, the zoom is to the partition, which is selected instead.
+    if (!isSamePart(zoom.part, target)) onPart(zoom.part)
   }
   const enterFromTopicMap = ({ view: entryView, byte }: MapEntryPoint) => {
     shownPart.current = part
@@ -101,20 +111,21 @@ export function useMapView(
     const targetView = byte === undefined ? whole : zoomView(whole, whole, entryZoomFactor, Math.min(byte, whole.to))
     animateTo(targetView, entryView)
   }
-  const showPart = () => {
+  const syncViewToSelection = () => {
     const isPartitionSelected = part.segment === undefined
+    const isAlreadyShown = shownPart.current !== null && isSamePart(shownPart.current, part)
     if (shownPart.current === null && entry !== null && isPartitionSelected) enterFromTopicMap(entry)
-    else if (shownPart.current === null || !isSamePart(shownPart.current, part)) zoomTo(part)
+    else if (!isAlreadyShown) zoomTo(part)
   }
-  const followView = (currentView: StripView) => {
+  const syncSelectionToView = (currentView: StripView) => {
     onView(currentView)
     const next = isMovedByUser.current ? selectAfterZoom(layers, part, currentView) : part
     if (!isSamePart(next, part)) select(next)
   }
-  const latest = useLatestValue({ showPart, followView })
-  useEffect(() => latest.current.showPart(), [latest, part, layers])
+  const latest = useLatestValue({ syncViewToSelection, syncSelectionToView })
+  useEffect(() => latest.current.syncViewToSelection(), [latest, part, layers])
   useEffect(() => {
-    if (settledView !== null) latest.current.followView(settledView)
+    if (settledView !== null) latest.current.syncSelectionToView(settledView)
   }, [latest, settledView, layers])
 
   return {
