@@ -13,11 +13,17 @@ import type { RegistryView } from './storage/registry-state.ts'
 import type { RegistryDecision } from './storage/schema-writer.ts'
 import { contextOfSubject, defaultContext } from './subject-name.ts'
 
-/** Special version numbers in a request. Both let the registry choose the number of a new version. */
+/**
+ * Special version numbers in a request. Both let the registry choose the number of a new version. They differ if the subject already has
+ * the schema: `anyVersion` is satisfied by any version that has it, and `latestVersion` only by the latest one.
+ */
 const anyVersion = 0
 const latestVersion = -1
 
-/** Registers a schema. If it already exists, it keeps its id and version. Rejects a schema that is incompatible with earlier versions. */
+/**
+ * Registers a schema. If it already exists, it keeps its id and version. Rejects a schema that is incompatible with earlier versions.
+ * An existing version is looked for twice: first with the request as it was sent, and again after its defaults have been filled in.
+ */
 export function register(
   state: RegistryView,
   parsedVersions: ParsedVersions,
@@ -25,35 +31,44 @@ export function register(
   request: SchemaRequest,
   isNormalized: boolean,
 ): RegistryDecision<StoredVersion> {
-  const existingVersion = findExisting(state, parsedVersions, subject, request, isNormalized)
-  if (existingVersion !== undefined) return { changes: [], result: existingVersion }
+  // The first lookup comes before the check of the mode, so it succeeds even if the subject is read-only.
+  const versionAsSent = findExisting(state, parsedVersions, subject, request, isNormalized)
+  if (versionAsSent !== undefined) return { changes: [], result: versionAsSent }
   const mode = modeFor(state, subject)
   checkMode(subject, mode, request)
+
+  // An imported schema is taken as it is: it gets no defaults, no strict validation and no compatibility check.
   const isImport = mode === 'IMPORT'
   const versions = state.versionsOf(subject)
   const nextVersion = (versions.at(-1)?.version ?? 0) + 1
   const completedRequest = isImport ? request : completeRequest(state, subject, request, versions, nextVersion)
-  // A new schema is validated more strictly than an imported one.
-  const isNew = request.id === undefined && settingsFor(state, subject).validateNewSchemas !== false
-  const newSchema = parseSchemaRequest(state, subject, completedRequest, { isNormalized, isNew })
+  const validatesStrictly = !isImport && settingsFor(state, subject).validateNewSchemas !== false
+  const newSchema = parseSchemaRequest(state, subject, completedRequest, { isNormalized, isNew: validatesStrictly })
+
+  // Ids are shared by all subjects of a context, which is a namespace. So the schema may already have an id from another subject.
   const context = contextOfSubject(subject)
-  const existingId = state.idOf(context, newSchema.content)
-  // With the defaults filled in, the schema may turn out to exist after all.
-  const acceptsExistingId = request.id === undefined || request.id === existingId
-  const acceptsAnyVersion = (request.version ?? anyVersion) === anyVersion
-  if (acceptsAnyVersion && acceptsExistingId) {
-    const sameVersion = findSameSchema(state, parsedVersions, subject, newSchema, { isNormalized })
-    if (sameVersion !== undefined) return { changes: [], result: sameVersion }
+  const idInContext = state.idOf(context, newSchema.content)
+  if (acceptsExistingVersion(request, idInContext)) {
+    const versionWithDefaults = findSameSchema(state, parsedVersions, subject, newSchema, { isNormalized })
+    if (versionWithDefaults !== undefined) return { changes: [], result: versionWithDefaults }
   }
+
+  // The subject does not have the schema, so a version is added.
   checkCapacity(state, subject, newSchema.content.schema)
   if (!isImport) {
     const activeVersions = versions.filter(it => !it.isDeleted)
     rejectIfIncompatible(subject, describeIncompatibilities(state, parsedVersions, subject, newSchema, activeVersions))
   }
   const version = chooseVersionNumber(request, nextVersion, isImport)
-  const id = request.id ?? existingId ?? state.highestId(context) + 1
+  const id = request.id ?? idInContext ?? state.highestId(context) + 1
   if (request.id !== undefined) checkId(state, context, id, newSchema.content)
   return addVersion(state, { subject, version, id, content: newSchema.content, isDeleted: false })
+}
+
+/** Whether any version with the same schema satisfies the request: it names no version number, and no id other than the schema's. */
+function acceptsExistingVersion(request: SchemaRequest, idInContext: number | undefined): boolean {
+  const acceptsId = request.id === undefined || request.id === idInContext
+  return acceptsId && (request.version ?? anyVersion) === anyVersion
 }
 
 function rejectIfIncompatible(subject: string, problems: readonly string[]): void {
@@ -76,6 +91,7 @@ function findExisting(
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = settingsFor(state, subject)
   // If the subject's settings add metadata or rules, the request cannot be compared until those have been applied.
   const hasConfiguredAdditions = [defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet].some(it => it !== undefined)
+  // The same holds for a request without a schema text, which `completeRequest` takes from the previous version.
   if (request.schema.trim() === '' || hasConfiguredAdditions) return undefined
   const requestedSchema = parseSchemaRequest(state, subject, request, { isNormalized })
   const found = findSameSchema(state, parsedVersions, subject, requestedSchema, { isNormalized })
@@ -105,6 +121,7 @@ function matchRequestedVersion(
   return isSameSchema ? stored : undefined
 }
 
+/** A request with an id needs the mode IMPORT, and a request without one needs READWRITE. */
 function checkMode(subject: string, mode: string, { id }: SchemaRequest): void {
   const reject = (problem: string) => {
     throw new RegistryError(registryCodes.notPermitted, `Subject ${subject} in context ${contextOfSubject(subject)} ${problem}`)
@@ -160,7 +177,7 @@ function addVersion(state: RegistryView, version: StoredVersion): RegistryDecisi
   const obsoleteVersions = state
     .versionsOf(subject)
     .filter(it => it.isDeleted && it.id === id && it.version < version.version && !isReferenced(it))
-  // A context is a namespace of subjects. It is created together with its first subject.
+  // A context is created together with its first subject.
   const isKnownContext = context === defaultContext || state.isListed(context)
   const changes: RegistryChange[] = [
     ...(isKnownContext ? [] : [{ kind: 'context', context, isListed: true } as const]),

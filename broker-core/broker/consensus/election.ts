@@ -5,7 +5,7 @@ import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { vote } from '../../kafka/protocol/messages/52-vote.ts'
 import type { Core } from './core.ts'
-import { failureKind } from './ports.ts'
+import { failureKind, type PeerFailureKind } from './ports.ts'
 import { grantsVote, votedOf } from './quorum-state.ts'
 import {
   clusterMismatch,
@@ -40,53 +40,82 @@ export function electionTimeoutMs(core: Core): number {
   return core.timeouts.electionTimeoutMs * (1 + core.options.random.fraction())
 }
 
-/** Runs a pre-vote (as prospective) or a vote (as candidate): sends a Vote request to every other voter, and counts the responses. */
+/** The votes of one pre-vote or real vote. The maps and sets are keyed by node id. */
+interface Round {
+  readonly voters: Core['members']['voters']
+  readonly majority: number
+  readonly granted: Map<number, ReplicaKey>
+  readonly rejected: Set<number>
+  /** Voters that have not voted and whose connection has failed, so that their process is probably gone. */
+  readonly unreachable: Set<number>
+  /** Winning and losing both change the node's role, so a round is over once the role has changed or the node has stopped. */
+  readonly isOver: () => boolean
+}
+
+/**
+ * Runs a pre-vote (as prospective) or a vote (as candidate): sends a Vote request to every other voter, and counts the responses.
+ * The round is lost if it has no result within the election timeout.
+ */
 export function runRound(core: Core): void {
   const { roleVersion } = core
   // The log does not change in these roles, and so neither do the voters.
   const { voters } = core.members
+  // The node votes for itself, provided that it is a voter.
   const granted = new Map<number, ReplicaKey>(core.isVoter ? [[core.nodeId, core.self]] : [])
-  const rejected = new Set<number>()
   const majority = majorityOf(voters)
   // `roleVersion` increases with every role change, so late responses to this round are ignored.
   const isOver = () => core.roleVersion !== roleVersion || core.stopped
   core.armRoleTimer(electionTimeoutMs(core), () => lose(core))
+  // A sole voter needs nobody else's vote.
   if (granted.size >= majority) return win(core, [...granted.values()])
+  const round: Round = { voters, majority, granted, rejected: new Set(), unreachable: new Set(), isOver }
+  for (const voter of core.otherVoters) core.spawn(requestVote(core, round, voter))
+}
 
-  /** Voters that can neither grant nor reject, because their process is gone. */
-  const unreachable = new Set<number>()
-  const isHopeless = () => voters.size - new Set([...rejected, ...unreachable]).size < majority
-  /** Ends the round if its result is certain. A hopeless candidate retries soon, as the two survivors of three often split their votes. */
-  const checkResult = (): void => {
-    if (granted.size >= majority) win(core, [...granted.values()])
-    else if (core.role.kind === 'prospective' && voters.size - rejected.size < majority) lose(core)
-    else if (core.role.kind === 'candidate' && isHopeless()) core.armRoleTimer(backoffMs(core), () => lose(core))
-  }
-  const requestVote = async (voter: Voter): Promise<void> => {
-    const voterId = voter.id
-    while (!isOver()) {
-      // If the request fails, `response` is a string that names the kind of failure.
-      const response = await core.options.peers.vote(voterId, voteRequest(core, voter)).catch(failureKind)
-      if (isOver()) return
-      // A voter with an older version does not support pre-votes. The pre-vote then counts as won, so that the real vote can begin.
-      if (response === 'unsupported' && core.role.kind === 'prospective') return win(core, /* grantingVoters */ [])
-      const verdict = typeof response === 'string' ? 'ask-again' : readVote(core, voterId, response)
+/** Sends Vote requests to one voter until it has granted or rejected its vote, or the round is over. */
+async function requestVote(core: Core, round: Round, voter: Voter): Promise<void> {
+  while (!round.isOver()) {
+    // If the request fails, `response` is a string that names the kind of failure.
+    const response = await core.options.peers.vote(voter.id, voteRequest(core, voter)).catch(failureKind)
+    if (round.isOver()) return
+    if (typeof response === 'string') handleFailedRequest(core, round, voter.id, response)
+    else {
+      const verdict = readVote(core, voter.id, response)
       if (verdict === 'moved') return
-      if (verdict === 'granted' || verdict === 'rejected') {
-        if (verdict === 'granted') granted.set(voterId, voter)
-        else rejected.add(voterId)
-        unreachable.delete(voterId)
-        return checkResult()
-      }
-      if (response === 'disconnected' && !unreachable.has(voterId)) {
-        unreachable.add(voterId)
-        checkResult()
-      }
-      if (isOver()) return
-      await core.pause(voteRetryMs)
+      if (verdict !== 'ask-again') return countVote(core, round, voter, verdict)
     }
+    // Handling the failure may have decided the round.
+    if (round.isOver()) return
+    await core.pause(voteRetryMs)
   }
-  for (const voter of core.otherVoters) core.spawn(requestVote(voter))
+}
+
+function handleFailedRequest(core: Core, round: Round, voterId: number, failure: PeerFailureKind): void {
+  // A voter with an older version does not support pre-votes. The pre-vote then counts as won, so that the real vote can begin.
+  if (failure === 'unsupported' && core.role.kind === 'prospective') return win(core, /* grantingVoters */ [])
+  if (failure === 'disconnected' && !round.unreachable.has(voterId)) {
+    round.unreachable.add(voterId)
+    endRoundIfDecided(core, round)
+  }
+}
+
+function countVote(core: Core, round: Round, voter: Voter, verdict: 'granted' | 'rejected'): void {
+  if (verdict === 'granted') round.granted.set(voter.id, voter)
+  else round.rejected.add(voter.id)
+  round.unreachable.delete(voter.id)
+  endRoundIfDecided(core, round)
+}
+
+/** Ends the round before its timeout if a majority has granted its vote, or if too few voters are left for a majority. */
+function endRoundIfDecided(core: Core, { voters, majority, granted, rejected, unreachable }: Round): void {
+  if (granted.size >= majority) return win(core, [...granted.values()])
+  const hasMajorityWithout = (voterIds: ReadonlySet<number>) => voters.size - voterIds.size >= majority
+  // In a pre-vote, only rejections count against the node.
+  if (core.role.kind === 'prospective' && !hasMajorityWithout(rejected)) return lose(core)
+  // In a real vote, unreachable voters count too, because the two survivors of three often split their votes. The candidate then gives
+  // up after a short random backoff, instead of waiting for the election timeout.
+  if (core.role.kind === 'candidate' && !hasMajorityWithout(new Set([...rejected, ...unreachable])))
+    core.armRoleTimer(backoffMs(core), () => lose(core))
 }
 
 /** `moved`: the response revealed a newer epoch or a leader, and this node has changed its role, which ends the round. */

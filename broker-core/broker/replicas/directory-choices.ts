@@ -34,19 +34,20 @@ const choicesPerRequestMax = 2_000
 /** Sends one request at a time, and later choices wait for the next one. The queue has at most one entry per replica. */
 export function directoryChoices(options: DirectoryChoicesOptions): DirectoryChoices {
   const unsent = new Map<string, DirectoryChoice>()
+  /** True from the moment that `sendUnsent` is scheduled until it has ended. */
   let isSending = false
-  /** `isAsked` is set once `close` has been called. */
-  const closing = { isAsked: false }
+  let isClosed = false
   let cancelRetry: CancelTimer = () => {}
+  const hasChoicesToSend = () => unsent.size > 0 && !isClosed
 
   async function sendUnsent(): Promise<void> {
-    isSending = true
-    while (unsent.size > 0 && !closing.isAsked) {
-      const batch = [...unsent.values()].slice(0, choicesPerRequestMax)
-      for (const choice of batch) unsent.delete(keyOf(choice))
-      if (await send(options, batch)) continue
+    while (hasChoicesToSend()) {
+      const choices = [...unsent.values()].slice(0, choicesPerRequestMax)
+      for (const choice of choices) unsent.delete(keyOf(choice))
+      const isAccepted = await send(options, choices)
+      if (isAccepted) continue
       // The request failed, so its choices are queued again, unless a newer one has arrived in the meantime.
-      for (const choice of batch) if (!unsent.has(keyOf(choice))) unsent.set(keyOf(choice), choice)
+      for (const choice of choices) if (!unsent.has(keyOf(choice))) unsent.set(keyOf(choice), choice)
       await new Promise<void>(resolve => (cancelRetry = options.timers.after(retryMs, resolve)))
     }
     isSending = false
@@ -54,14 +55,13 @@ export function directoryChoices(options: DirectoryChoicesOptions): DirectoryCho
   return {
     chosen(choice) {
       unsent.set(keyOf(choice), choice)
-      if (!isSending && !closing.isAsked) {
-        isSending = true
-        // Sending is deferred, so that choices that are made together share a request.
-        void Promise.resolve().then(sendUnsent)
-      }
+      if (isSending || isClosed) return
+      isSending = true
+      // Sending is deferred, so that choices that are made together share a request.
+      void Promise.resolve().then(sendUnsent)
     },
     close() {
-      closing.isAsked = true
+      isClosed = true
       cancelRetry()
     },
   }

@@ -18,39 +18,52 @@ const compatibilityResponse = z.object({ is_compatible: z.boolean(), messages: z
 /** The maximum number of versions to compare if the registry does not say which one is incompatible. */
 const comparedVersionsMax = 20
 
-/** Has the registry check the schema, then uses our own rules to locate the reason in its text. Throws HttpError. */
+/**
+ * Has the registry check the schema, then uses our own rules to locate the reason in its text. Throws HttpError.
+ * The verdict is `compatible`, `incompatible`, or `invalid` if the text is not a schema at all.
+ */
 export async function checkSchema(client: RegistryClient, candidate: SubjectSchema, signal: AbortSignal): Promise<SchemaVerdict> {
   const detail = await subjectDetail(client, candidate.subject, signal).catch(ignoreNotFound)
   const versions = detail?.versions.flatMap(it => (it.isDeleted ? [] : [it.version])) ?? []
   // The compatibility level is the subject's own, or else the registry's default.
   const level = detail?.level ?? detail?.registryLevel ?? null
-  const parseErrors = await findParseErrors(client, candidate)
+  // An error of our own parser does not end the check, because the registry may accept the schema all the same.
+  const ownParseErrors = await findParseErrors(client, candidate)
+  // `messages` are shown to the user. The position of the error is taken from our own parser if that has failed too.
   const createInvalidVerdict = (messages: readonly string[]) => ({
     ...createVerdict('invalid', level),
     messages,
-    places: locateMessages(candidate.schema, parseErrors ?? messages),
+    places: locateMessages(candidate.schema, ownParseErrors ?? messages),
   })
+
+  // For a subject's first version, the registry has nothing to compare with, so our own parser decides.
   if (versions.length === 0)
-    return parseErrors === undefined ? createVerdict('compatible', level) : createInvalidVerdict(parseErrors)
+    return ownParseErrors === undefined ? createVerdict('compatible', level) : createInvalidVerdict(ownParseErrors)
+
+  let response: z.output<typeof compatibilityResponse>
   try {
-    const { is_compatible: isCompatible, messages } = await requestCompatibility(client, candidate, { level, signal })
-    if (isCompatible) return createVerdict('compatible', level)
-    // Newer registries report an invalid schema as incompatible instead of rejecting it.
-    if (parseErrors !== undefined) return createInvalidVerdict(messages?.length ? messages : parseErrors)
-    // Leave out the messages that only give context, such as the whole earlier schema.
-    const details = (messages ?? []).filter(message => !/^\{(oldSchema|compatibility|validateFields)\b/.test(message))
-    const compared = listVersionsToCompare(messages ?? [], versions, level)
-    const explained = await explainIncompatibility(
-      candidate,
-      createLocalCheck(client, candidate, { level, versions: compared, signal }),
-    )
-    return { ...createVerdict('incompatible', level), ...explained, messages: details }
+    response = await requestCompatibility(client, candidate, { level, signal })
   } catch (error) {
-    // The registry also responds with 422 if the text is not a schema.
+    // The status 422 means that the registry cannot parse the schema.
     if (!(error instanceof HttpError) || error.response?.status !== 422) throw error
-    return createInvalidVerdict(parseErrors ?? [error.response.message ?? error.message])
+    return createInvalidVerdict(ownParseErrors ?? [error.response.message ?? error.message])
+  }
+  if (response.is_compatible) return createVerdict('compatible', level)
+
+  const registryMessages = response.messages ?? []
+  // Newer registries report an invalid schema as incompatible, and not with 422. Our own parser tells the two cases apart.
+  if (ownParseErrors !== undefined) return createInvalidVerdict(registryMessages.length > 0 ? registryMessages : ownParseErrors)
+  const versionsToCompare = listVersionsToCompare(registryMessages, versions, level)
+  const findIncompatibility = createLocalCheck(client, candidate, { level, versions: versionsToCompare, signal })
+  return {
+    ...createVerdict('incompatible', level),
+    ...(await explainIncompatibility(candidate, findIncompatibility)),
+    messages: registryMessages.filter(message => !isContextMessage(message)),
   }
 }
+
+/** Whether a message of the registry names no problem, but only gives context, such as the whole earlier schema. */
+const isContextMessage = (message: string): boolean => /^\{(oldSchema|compatibility|validateFields)\b/.test(message)
 
 /** Checks a schema against the latest version with our own rules, for when the registry cannot because it lacks the references. */
 export async function checkSchemaLocally(
@@ -169,22 +182,20 @@ function createLocalCheck(
   candidate: SubjectSchema,
   { level, versions, signal }: LocalCheckOptions,
 ): FindIncompatibility {
-  const reader = schemaReader(client)
+  const registryReader = schemaReader(client)
+  // If the level is unknown, both directions are checked.
+  const checkedLevel = compatibilityLevelOf(level ?? '') ?? 'FULL'
   const loadedVersions = new Map<number, { readonly text: string; readonly schema: ReadSchema }>()
   const load = async (version: number) => {
-    const built = await reader.built(await schemaVersion(client, { subject: candidate.subject, version }, signal))
+    const built = await registryReader.built(await schemaVersion(client, { subject: candidate.subject, version }, signal))
     return { text: built.schema, schema: parseSchema(built) }
   }
   return async schema => {
-    const variant = parseSchema(await reader.built({ ...candidate, schema }))
+    const newSchema = parseSchema(await registryReader.built({ ...candidate, schema }))
     for (const version of versions) {
       const earlier = loadedVersions.get(version) ?? (await load(version))
       loadedVersions.set(version, earlier)
-      const incompatibility = findFirstIncompatibility(
-        variant,
-        [{ version, read: () => earlier.schema }],
-        compatibilityLevelOf(level ?? '') ?? 'FULL',
-      )
+      const incompatibility = findFirstIncompatibility(newSchema, [{ version, read: () => earlier.schema }], checkedLevel)
       if (incompatibility === undefined) continue
       const problems = incompatibility.problems.slice(0, problemsMax)
       // `reader` says which of the two schemas cannot read the other's data.

@@ -1,8 +1,6 @@
 // A scan (a search of a range) and a tail (a live view) run in a worker process, which may crash or be killed. A new worker then resumes
 // the work. This file merges the items of such successive workers, so that the UI sees one uninterrupted stream.
 // Example: the first worker reports 600 of 1,000 offsets and dies. The second is given the other 400, and its 100 are reported as 700.
-// A "gap" is a note that something could not be searched, and "coverage" is the list of a result's gaps. An "explanation" tells the user
-// how the query was understood, with hints such as that no record has a field which the query names.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordRow, Cut as PartitionOffsets } from '../../contract/views/records.ts'
 import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
@@ -41,18 +39,23 @@ const noProgress: Progress = {
 const countOffsets = (ranges: Progress['remaining']): number =>
   ranges.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
 
-/** Creates the last item of a scan, whose coverage also names the offsets that were not searched. */
+/**
+ * Creates the last item of a scan. Its `coverage` is a list of gaps, each of which tells the user about something that could not be
+ * searched. If the scan has ended early, one more gap is added for the offsets that remain.
+ */
 export function createDoneItem(progress: Progress, reason: ScanEnd, message: string | null): ScanItem {
   const { remaining, coverage } = progress
   const failedPartitions = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
   // A partition whose read has failed already has a gap, so it is not counted again.
   const unreadRanges = remaining.filter(({ partition }) => !failedPartitions.has(partition))
-  const records = countOffsets(unreadRanges)
-  const notSearchedText = `up to ${plural(records, 'record has', 'records have')} not been searched`
+  const unreadCount = countOffsets(unreadRanges)
+  const notSearchedText = `up to ${plural(unreadCount, 'record has', 'records have')} not been searched`
   const detail =
     reason === 'hits-reached' ? `the search has reached its limit of matches, so ${notSearchedText}` : notSearchedText
   const limitGaps =
-    records === 0 ? [] : [createGap('limit', { partitions: unreadRanges.map(it => it.partition), records, detail })]
+    unreadCount === 0
+      ? []
+      : [createGap('limit', { partitions: unreadRanges.map(it => it.partition), records: unreadCount, detail })]
   return { ...progress, coverage: toCoverage(coverage.gaps, limitGaps), kind: 'done', reason, message }
 }
 
@@ -115,6 +118,7 @@ function combineProgress(earlier: Progress, current: Progress, matched: number):
     undecodable: earlier.undecodable + current.undecodable,
     firstProblem: earlier.firstProblem ?? current.firstProblem,
     ...(damaged === undefined ? {} : { damaged }),
+    // The explanation tells the user how the query was understood.
     ...mergeExplanations(earlier, current),
     bytes: earlier.bytes + current.bytes,
     tookMs: earlier.tookMs + current.tookMs,
@@ -142,14 +146,14 @@ interface TailTotals {
   readonly seenCount: number
   /** The reasons why some records are not shown. */
   readonly gaps: readonly Gap[]
-  /** The query's explanation, with a count `scanned` that is positive if it is based on any record. */
-  readonly hints: ExplainedPart
+  /** How the query was understood, with hints such as that no record has a field which the query names. */
+  readonly explained: ExplainedPart
 }
 
 export function createResumableTail(startOffsets: PartitionOffsets | null = null): ResumableTail {
   let resumeOffsets = startOffsets
   let knownPartitionCount = 0
-  let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, hints: { scanned: 0, explanation: noExplanation } }
+  let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, explained: { scanned: 0, explanation: noExplanation } }
   let earlierWorkers = allWorkers
   return {
     from() {
@@ -166,6 +170,7 @@ export function createResumableTail(startOffsets: PartitionOffsets | null = null
         resumeOffsets = item.from
         return item
       }
+      // Any other item has new rows.
       resumeOffsets = item.next
       const merged = mergeWithEarlier(earlierWorkers, item)
       allWorkers = merged.totals
@@ -180,14 +185,15 @@ type RowsItem = Extract<TailItem, { kind: 'rows' }>
 function mergeWithEarlier(earlier: TailTotals, item: RowsItem): { readonly item: RowsItem; readonly totals: TailTotals } {
   const seenTotal = earlier.seenCount + item.seenTotal
   const coverage = toCoverage(earlier.gaps, item.coverage.gaps)
-  // A hint such as "no record has this field" is kept only if every worker that has read any record reports it. So `scanned` must be
-  // positive for such a worker. A tail does not count the records that it reads, but any match or hint proves that it has read one.
-  const scanned = item.seenTotal + item.explanation.hints.length
-  const mergedExplanation = mergeExplanations(earlier.hints, { ...item, scanned })
-  const hints = { scanned: earlier.hints.scanned + scanned, ...mergedExplanation }
+  // A hint such as "no record has this field" is kept only if every worker that has read any record reports it. `mergeExplanations` tells
+  // those workers by a positive `scanned`. A tail does not count the records that it reads, so the number of its matches and hints is
+  // passed instead: any of them proves that it has read a record.
+  const signsOfReading = item.seenTotal + item.explanation.hints.length
+  const mergedExplanation = mergeExplanations(earlier.explained, { ...item, scanned: signsOfReading })
+  const explained = { scanned: earlier.explained.scanned + signsOfReading, ...mergedExplanation }
   return {
     item: { ...item, seenTotal, coverage, ...mergedExplanation },
-    totals: { seenCount: seenTotal, gaps: coverage.gaps, hints },
+    totals: { seenCount: seenTotal, gaps: coverage.gaps, explained },
   }
 }
 

@@ -22,9 +22,11 @@ type Trace = ConnectorDetail['traces'][number]
 
 interface StatusProps {
   readonly connection: string
+  /** The headline. */
   readonly sentence: Sentence
-  /** The connector that the headline refers to. `trace` is the failure to explain. */
+  /** The connector that the headline refers to. */
   readonly detail: ConnectorDetail | undefined
+  /** The failure to explain: a stack trace (`trace.trace`), and the task that it is from. */
   readonly trace: Trace | undefined
   /** The Kafka cluster that the Connect workers use. `isSame` says whether it is the cluster of `connection`. */
   readonly kafka: WorkersKafkaCluster
@@ -42,18 +44,24 @@ export function ConnectorStatus({ detail, trace, ...props }: StatusProps) {
   )
 }
 
+/**
+ * A restart is always offered. If a sink has failed to convert a record, the other advice depends on the `extent` of the failure:
+ * - `some`: other records are readable, so skipping the bad ones is advised.
+ * - `every` or `settings`: skipping could drop all records, so it is not offered. Checking the settings is advised.
+ * - `unknown`: checking the settings is advised, and skipping is offered too.
+ */
 function FailureNote(props: StatusProps & { readonly detail: ConnectorDetail; readonly trace: Trace }) {
   const { connection, sentence, detail, trace, kafka, actions } = props
   const { name: connector } = detail
   const failedOnRecord = isRecordError(trace.trace)
-  // Searches the sink's topic for the record that it fails on. Null turns the search off. `extent` is `some` if only some records
-  // fail, so that skipping them helps. Otherwise the connector's settings are the more likely cause.
-  const { record, extent, suggestedConfig } = useStuckSink(
-    kafka.isSame === true && failedOnRecord ? connection : null,
-    detail,
-    trace.trace,
-  )
-  const maySkip = failedOnRecord && (extent === 'some' || extent === 'unknown')
+  // The sink's topic is searched for the failing record, but only if it is on the connected cluster. Null turns the search off.
+  const connectionToSearch = kafka.isSame === true && failedOnRecord ? connection : null
+  // `suggestedConfig` is set if the converter expects JSON with a schema, and would make it read plain JSON instead.
+  const { record, extent, suggestedConfig } = useStuckSink(connectionToSearch, detail, trace.trace)
+  const advisesSkipping = failedOnRecord && extent === 'some'
+  const offersSkipping = advisesSkipping || (failedOnRecord && extent === 'unknown')
+  const advisesSettings = failedOnRecord && extent !== 'some'
+  const settingsLabel = suggestedConfig ? words.plainJson : words.checkSettings
   const skippingConfig = buildDeadLetterConfig(connector, detail.config, kafka.brokers)
   // The button opens the connector's settings, with `preset` already applied.
   const renderEditButton = (label: string, preset: ConnectorConfig, { isAdvised }: { readonly isAdvised: boolean }) => (
@@ -73,10 +81,8 @@ function FailureNote(props: StatusProps & { readonly detail: ConnectorDetail; re
           <Button disabledReason={actions.readOnly} onClick={() => actions.control(connector, 'restart-failed')}>
             {texts.actions['restart-failed']}
           </Button>
-          {maySkip && renderEditButton(words.skip, skippingConfig, { isAdvised: extent === 'some' })}
-          {failedOnRecord &&
-            extent !== 'some' &&
-            renderEditButton(suggestedConfig ? words.plainJson : words.checkSettings, suggestedConfig ?? {}, { isAdvised: true })}
+          {offersSkipping && renderEditButton(words.skip, skippingConfig, { isAdvised: advisesSkipping })}
+          {advisesSettings && renderEditButton(settingsLabel, suggestedConfig ?? {}, { isAdvised: true })}
         </div>
       </div>
       <div className={styles.columns}>
@@ -84,10 +90,8 @@ function FailureNote(props: StatusProps & { readonly detail: ConnectorDetail; re
           {record !== undefined && <StuckRecord connection={connection} record={record} />}
           <StackTrace {...trace} />
         </div>
-        {failedOnRecord && extent === 'some' && (
-          <RecoveryOptions connection={connection} connector={connector} preset={skippingConfig} />
-        )}
-        {failedOnRecord && extent !== 'some' && <ConfigAdvice reason={words.extents[extent]} suggestedConfig={suggestedConfig} />}
+        {advisesSkipping && <SkippingAdvice connection={connection} connector={connector} preset={skippingConfig} />}
+        {advisesSettings && <ConfigAdvice reason={words.extents[extent]} suggestedConfig={suggestedConfig} />}
       </div>
     </section>
   )
@@ -112,6 +116,7 @@ function StuckRecord({ connection, record }: { readonly connection: string; read
   )
 }
 
+/** Until it is expanded, this shows only the chain of causes, and emphasizes the last one. */
 function StackTrace({ task, trace }: Trace) {
   const [isExpanded, setExpanded] = useState(false)
   const causes = extractCauses(trace)
@@ -135,7 +140,8 @@ function StackTrace({ task, trace }: Trace) {
   )
 }
 
-function RecoveryOptions({
+/** Explains the two ways to skip: sending all bad records to a dead-letter topic, or moving the offset past this one. */
+function SkippingAdvice({
   connection,
   connector,
   preset,

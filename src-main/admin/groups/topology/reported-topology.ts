@@ -27,6 +27,7 @@ export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology,
   }
 }
 
+/** Merges the two parts of the response for one subtopology: `reported` has its topics, and the description has its processor `nodes`. */
 function readSubtopology(
   { groupId, topologyDescription }: StreamsGroup,
   reported: ReportedSubtopology,
@@ -37,18 +38,22 @@ function readSubtopology(
   const nodes = topologyDescription?.subtopologies.find(it => it.subtopologyId === id)?.nodes ?? []
   // The description names repartition topics without their prefix, the application id, which is also the group id.
   const toFullTopicName = (topic: string) => (repartitionTopics.has(`${groupId}-${topic}`) ? `${groupId}-${topic}` : topic)
-  const sinks = new Set([...reported.repartitionSinkTopics, ...nodes.flatMap(it => it.sinkTopic ?? []).map(toFullTopicName)])
+
+  // Of the topics that the subtopology produces to, `reported` has only the repartition topics. The nodes add the application's outputs.
+  const sinksOfNodes = nodes.flatMap(it => it.sinkTopic ?? []).map(toFullTopicName)
+  const sinks = new Set([...reported.repartitionSinkTopics, ...sinksOfNodes])
+
+  // `reported` reveals a store only by the name of its changelog topic. The nodes add the stores that have no changelog.
   const changelogByStore = new Map(reported.stateChangelogTopics.map(({ name }) => [findStoreName(groupId, name), name]))
-  const stores = new Set([
-    ...changelogByStore.keys(),
-    ...nodes.flatMap(it => it.stores).filter(name => !globalStoreNames.includes(name)),
-  ])
+  const localStoresOfNodes = nodes.flatMap(it => it.stores).filter(name => !globalStoreNames.includes(name))
+  const storeNames = new Set([...changelogByStore.keys(), ...localStoresOfNodes])
   return {
     id,
     sources: [...reported.sourceTopics, ...reported.repartitionSourceTopics.map(it => it.name)],
     sinks: [...sinks].map(topic => ({ topic, isGuess: false })),
+    // A sink node without a topic chooses the topic for each record at run time.
     hasDynamicSink: nodes.some(it => it.nodeType === topologyNodeType.sink && it.sinkTopic === null),
-    stores: [...stores].map(name => ({ name, changelog: changelogByStore.get(name) ?? null, isGuess: false })),
+    stores: [...storeNames].map(name => ({ name, changelog: changelogByStore.get(name) ?? null, isGuess: false })),
     globalStores: findGlobalStores(nodes, globalStoreNames),
     processors: nodes.map(({ name, sourceTopics, sinkTopic, stores, successors }) => ({
       name,

@@ -1,16 +1,25 @@
+// Runs the user's application as child processes during a failure scenario. An instance of the application can end in these ways:
+// - `kill` simulates a crash, with SIGKILL.
+// - `stop` simulates a deployment: it sends SIGTERM, and SIGKILL if the instance is still there after the grace period.
+// - `end` cleans up after the scenario. It is like `stop` with a shorter grace period, and no instance can be started afterwards.
+// - The instance exits on its own. Only this is reported to `onExit`, which may have it restarted.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Guard, hasProcessGroups } from '../../../base/process/child-processes.ts'
 import type { ApplicationControl, Zombie } from './application-faults.ts'
 
-const endTimeoutMs = 2_000
-/** The default grace period of Kubernetes. */
-const stopTimeoutMs = 30_000
+/** The grace period of `stop`, which is the default of Kubernetes. */
+const stopGraceMs = 30_000
+const endGraceMs = 2_000
+const noGraceMs = 0
+/** How long to wait for a process to exit after SIGKILL. */
+const killTimeoutMs = 2_000
 const restartDelayMs = 1_000
 const pollIntervalMs = 20
+/** Processes that a script has left in the background may run for the whole scenario, so they are polled less often. */
+const backgroundPollIntervalMs = 200
 /** Signal 0 has no effect. It only tests whether a process exists. */
 const existenceCheck = 0
-const noGraceMs = 0
 
 export interface ApplicationExit {
   /** Such as "with status 1". */
@@ -22,19 +31,24 @@ export interface ApplicationExit {
 
 interface ApplicationOptions {
   readonly command: readonly string[]
+  /** Additional environment variables. */
   readonly variables: Readonly<Record<string, string>>
   /** Kills the instances if this process dies. */
   readonly guard: Guard
   /** Called when an instance exits on its own. Returns whether to restart it. */
   onExit(exit: ApplicationExit): boolean
+  /** Tells the user something that does not end the scenario. */
   onNote(sentence: string): void
+  /** Called if the command cannot be started. */
   onFailure(reason: string): void
 }
 
 /** One start of the command, with the processes that it forks. They share a process group, whose id is the child's pid. */
 interface Instance {
   readonly child: ChildProcess
+  /** The application gets it in BROKERBENCH_INSTANCE. A restarted instance keeps its number. */
   readonly number: number
+  /** `ending` means that `kill`, `stop` or `end` has been called for it, so that its exit is expected. */
   state: 'running' | 'frozen' | 'ending'
 }
 
@@ -52,6 +66,7 @@ export class ScenarioApplication implements ApplicationControl {
     this.#options = options
   }
 
+  /** Also true while an instance is waiting for its restart. */
   get isRunning(): boolean {
     return this.#restartTimer !== undefined || this.#listRunning().length > 0
   }
@@ -65,8 +80,10 @@ export class ScenarioApplication implements ApplicationControl {
     const { command, variables, onFailure } = this.#options
     const [program = '', ...args] = command
     const env = { ...process.env, ...variables, BROKERBENCH_INSTANCE: String(number) }
+    const stderr = 2
     const instance: Instance = {
-      child: spawn(program, args, { env, detached: hasProcessGroups, stdio: ['ignore', 2, 2] }),
+      // `detached` gives the child a process group of its own.
+      child: spawn(program, args, { env, detached: hasProcessGroups, stdio: ['ignore', stderr, stderr] }),
       number,
       state: 'running',
     }
@@ -76,7 +93,7 @@ export class ScenarioApplication implements ApplicationControl {
     instance.child.on('error', ({ code }: NodeJS.ErrnoException) =>
       onFailure(`the application could not be started: ${code === 'ENOENT' ? 'there is no such program' : code}`),
     )
-    instance.child.on('exit', (status, signal) => void this.#onExit(instance, number, status, signal))
+    instance.child.on('exit', (status, signal) => void this.#onExit(instance, status, signal))
   }
 
   async kill(): Promise<void> {
@@ -84,8 +101,9 @@ export class ScenarioApplication implements ApplicationControl {
   }
 
   async stop(instances = this.#listRunning()): Promise<void> {
-    if (!(await this.#terminate(instances, stopTimeoutMs)) && !this.#hasEnded)
-      this.#options.onNote(`The application did not exit within ${stopTimeoutMs / 1_000} s of SIGTERM, and was killed.`)
+    const hasExitedInTime = await this.#terminate(instances, stopGraceMs)
+    if (!hasExitedInTime && !this.#hasEnded)
+      this.#options.onNote(`The application did not exit within ${stopGraceMs / 1_000} s of SIGTERM, and was killed.`)
   }
 
   /** Starts an instance beside the running ones, and returns a function that stops the older ones. */
@@ -118,45 +136,62 @@ export class ScenarioApplication implements ApplicationControl {
   /** Ends all instances for good, frozen ones included. */
   async end(): Promise<void> {
     this.#hasEnded = true
-    await this.#terminate([...this.#instances], endTimeoutMs)
+    await this.#terminate([...this.#instances], endGraceMs)
   }
 
   #listRunning(): Instance[] {
     return [...this.#instances].filter(it => it.state === 'running')
   }
 
-  async #onExit(instance: Instance, number: number, status: number | null, signal: string | null): Promise<void> {
+  /** Handles the exit of an instance's child process. */
+  async #onExit(instance: Instance, status: number | null, signal: string | null): Promise<void> {
+    const hasCrashed = status !== 0
     // A script may have left the application running in the background, so wait until its whole process group has ended.
-    if (status === 0)
-      while (instance.state !== 'ending' && this.#signal(instance, existenceCheck)) await pause(10 * pollIntervalMs)
+    if (!hasCrashed) while (instance.state !== 'ending' && this.#hasProcesses(instance)) await pause(backgroundPollIntervalMs)
+    // `#terminate` has caused this exit, and cleans up after it.
     if (instance.state === 'ending') return
-    this.#discard(instance)
+    this.#killAndForget(instance)
     const how = signal === null ? `with status ${status}` : `by ${signal}`
-    if (!this.#options.onExit({ how, hasCrashed: status !== 0, wasLast: !this.isRunning })) return
+    const shouldRestart = this.#options.onExit({ how, hasCrashed, wasLast: !this.isRunning })
+    if (shouldRestart) this.#scheduleRestart(instance.number)
+  }
+
+  #scheduleRestart(instanceNumber: number): void {
     this.exitedAtMs = Date.now()
     this.#restartTimer = setTimeout(() => {
       this.#restartTimer = undefined
-      this.start(number)
+      this.start(instanceNumber)
     }, restartDelayMs)
   }
 
-  /** Sends SIGTERM, unless there is no grace period, and then SIGKILL. Returns whether all processes exited in time. */
+  /** The common part of `kill`, `stop` and `end`. Returns whether all processes exited within the grace period. */
   async #terminate(instances: readonly Instance[], graceMs: number): Promise<boolean> {
     this.#cancelRestart()
+    // First, ask the instances to shut down, and wait for the grace period.
     for (const instance of instances) {
       instance.state = 'ending'
-      // A frozen process handles SIGTERM only after SIGCONT.
-      if (graceMs > 0 && this.#signal(instance, 'SIGTERM')) this.#signal(instance, 'SIGCONT')
+      if (graceMs > 0) this.#requestShutdown(instance)
     }
     const graceDeadlineMs = performance.now() + graceMs
-    const isAlive = () => instances.some(it => this.#signal(it, existenceCheck))
-    while (isAlive() && performance.now() < graceDeadlineMs) await pause(pollIntervalMs)
-    const isInTime = !isAlive()
-    for (const instance of instances) this.#discard(instance)
-    const hasExited = ({ child }: Instance) => child.pid === undefined || child.exitCode !== null || child.signalCode !== null
-    const killDeadlineMs = performance.now() + endTimeoutMs
-    while (!instances.every(hasExited) && performance.now() < killDeadlineMs) await pause(pollIntervalMs)
-    return isInTime
+    const isAnyProcessLeft = () => instances.some(it => this.#hasProcesses(it))
+    while (isAnyProcessLeft() && performance.now() < graceDeadlineMs) await pause(pollIntervalMs)
+    const hasExitedInTime = !isAnyProcessLeft()
+
+    // Then kill whatever is left, and wait until Node has seen each child exit.
+    for (const instance of instances) this.#killAndForget(instance)
+    const killDeadlineMs = performance.now() + killTimeoutMs
+    while (!instances.every(hasChildExited) && performance.now() < killDeadlineMs) await pause(pollIntervalMs)
+    return hasExitedInTime
+  }
+
+  #requestShutdown(instance: Instance): void {
+    const isDelivered = this.#signal(instance, 'SIGTERM')
+    // A frozen process handles SIGTERM only after SIGCONT.
+    if (isDelivered) this.#signal(instance, 'SIGCONT')
+  }
+
+  #hasProcesses(instance: Instance): boolean {
+    return this.#signal(instance, existenceCheck)
   }
 
   #cancelRestart(): void {
@@ -165,7 +200,7 @@ export class ScenarioApplication implements ApplicationControl {
   }
 
   /** Kills what is left of an instance, and forgets its process group, whose id may be reused. */
-  #discard(instance: Instance): void {
+  #killAndForget(instance: Instance): void {
     this.#signal(instance, 'SIGKILL')
     this.#instances.delete(instance)
     this.#updateGuard()
@@ -187,9 +222,14 @@ export class ScenarioApplication implements ApplicationControl {
       return false
     }
     try {
+      // A negative pid addresses the whole process group.
       return process.kill(-pid, signal)
     } catch {
       return false
     }
   }
 }
+
+/** A child that could not be started has no pid, and counts as exited. */
+const hasChildExited = ({ child }: Instance): boolean =>
+  child.pid === undefined || child.exitCode !== null || child.signalCode !== null

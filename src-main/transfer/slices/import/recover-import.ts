@@ -16,55 +16,81 @@ import type { RegistryClient } from '../../../connections/registry/client.ts'
 import { subjectPath } from '../../../connections/registry/subjects.ts'
 import { modePath, restoreMode, unlessMissing } from './import-schemas.ts'
 
+interface ImportTarget {
+  readonly client: KafkaClient
+  /** Undefined if the app is running without a schema registry. */
+  readonly registry: RegistryClient | undefined
+}
+
 /**
  * Rolls back an import that was interrupted by a crash, or completes it if all records were imported. Returns log messages. Idempotent:
  * the journal is kept until nothing remains to be done.
  */
-export async function recoverImport(
-  journalPath: string,
-  target: { readonly client: KafkaClient; readonly registry: RegistryClient | undefined },
-): Promise<string[]> {
-  const { client, registry } = target
+export async function recoverImport(journalPath: string, target: ImportTarget): Promise<string[]> {
   const steps = await readImportJournal(journalPath)
-  const { unfinished, inUse } = await classifyTopics(client, steps)
+  const topics = await classifyTopics(target.client, steps)
   const [openStep] = stepsOfKind(steps, 'open')
-  if (openStep !== undefined) {
-    const closedTopics = openStep.topics.filter(({ name }) => unfinished.includes(name))
-    for (const { name, settings } of closedTopics) await openToProducers(client, name, settings)
-    await removePath(journalPath)
-    return closedTopics.map(({ name }) => `All records of ${name} had arrived, so the topic is now open to producers.`)
+  if (openStep === undefined) return await rollBackImport(journalPath, target, steps, topics)
+  // All records had been imported, so it only remains to open the topics that are still closed.
+  const closedTopics = openStep.topics.filter(({ name }) => topics.unfinished.includes(name))
+  for (const { name, settings } of closedTopics) await openToProducers(target.client, name, settings)
+  await removePath(journalPath)
+  return closedTopics.map(({ name }) => `All records of ${name} had arrived, so the topic is now open to producers.`)
+}
+
+/** Removes the topics, groups and schemas that the import has created, as far as nobody is using them. Returns log messages. */
+async function rollBackImport(
+  journalPath: string,
+  { client, registry }: ImportTarget,
+  steps: readonly ImportStep[],
+  topics: JournaledTopics,
+): Promise<string[]> {
+  await removeTopics(client, topics.unfinished)
+  const removedGroups = await removeGroups(client, steps, topics.unfinished)
+  let cleanedSubjects: string[] = []
+  if (registry !== undefined) {
+    await restoreModes(registry, steps)
+    // A topic that is in use still needs the schemas.
+    if (topics.inUse.length === 0) cleanedSubjects = await removeSchemas(registry, steps)
   }
-  await removeTopics(client, unfinished)
-  const groups = await removeGroups(client, steps, unfinished)
-  if (registry !== undefined) await restoreModes(registry, steps)
-  // A topic that was imported again or opened manually still needs the schemas.
-  const subjects = registry === undefined || inUse.length > 0 ? [] : await removeSchemas(registry, steps)
-  // A `mode` step means that the import has changed the schema registry. Without a registry, that cannot be undone yet.
-  const needsRegistry = registry === undefined && stepsOfKind(steps, 'mode').length > 0
-  if (!needsRegistry) await removePath(journalPath)
+  // The import puts a subject into IMPORT mode before it adds schemas, and notes that as a `mode` step. Without a registry, these changes
+  // cannot be undone yet, so the journal is kept for a later start.
+  const hasChangedRegistry = stepsOfKind(steps, 'mode').length > 0
+  const isRegistryCleanupPending = hasChangedRegistry && registry === undefined
+  if (!isRegistryCleanupPending) await removePath(journalPath)
   const removed = [
-    ...describeNames('topic', unfinished),
-    ...describeNames('group', groups),
-    ...describeNames('new schema versions of subject', subjects),
+    ...describeNames('topic', topics.unfinished),
+    ...describeNames('group', removedGroups),
+    ...describeNames('new schema versions of subject', cleanedSubjects),
   ]
   if (removed.length === 0) return []
   return [
     `Removed ${removed.join('; ')}. Import the slice again.`,
-    ...(needsRegistry ? ['Its schemas will be removed at the next start with a schema registry.'] : []),
+    ...(isRegistryCleanupPending ? ['Its schemas will be removed at the next start with a schema registry.'] : []),
   ]
 }
 
 const describeNames = (kind: string, names: readonly string[]): string[] =>
   names.length === 0 ? [] : [`${kind}${names.length === 1 ? '' : 's'} ${names.join(', ')}`]
 
-/** A topic is `unfinished` if it has the journaled id and is still closed to producers. Any other is `inUse`, and must be kept. */
-async function classifyTopics(client: KafkaClient, steps: readonly ImportStep[]) {
+/** The names of the topics in the journal that exist now. */
+interface JournaledTopics {
+  /** The topics that this import has created, and that are still closed to producers. */
+  readonly unfinished: readonly string[]
+  /** The topics that have since been opened, or created again under the same name. They must be kept. */
+  readonly inUse: readonly string[]
+}
+
+async function classifyTopics(client: KafkaClient, steps: readonly ImportStep[]): Promise<JournaledTopics> {
+  // A topic is noted twice: before it is created, and then with its id. The map keeps the later step.
   const journaledIds = new Map(stepsOfKind(steps, 'topic').map(step => [step.name, step.topicId]))
+  const existingTopics = journaledIds.size === 0 ? [] : await describeTopics(client, [...journaledIds.keys()])
   const unfinished: string[] = []
   const inUse: string[] = []
-  for (const { name, topicId } of journaledIds.size === 0 ? [] : await describeTopics(client, [...journaledIds.keys()])) {
-    // The journal has no id if the crash happened while the topic was being created.
-    const isSameTopic = (journaledIds.get(name) ?? topicId) === topicId
+  for (const { name, topicId } of existingTopics) {
+    const journaledId = journaledIds.get(name)
+    // The journal has no id if the crash happened while the topic was being created. The name must then suffice.
+    const isSameTopic = journaledId === undefined || journaledId === topicId
     const isUnfinished = isSameTopic && (await isClosedToProducers(client, name))
     if (isUnfinished) unfinished.push(name)
     else inUse.push(name)
@@ -112,6 +138,7 @@ export async function removeSchemas(registry: RegistryClient, steps: readonly Im
   for (const { subject, version, id } of stepsOfKind(steps, 'schema').toReversed()) {
     const path = `${subjectPath(subject)}/versions/${version}?deleted=true`
     const registered = await unlessMissing(registry.request(path), z.object({ id: z.number() }))
+    // The version may not exist, or may hold a schema that is not from this import.
     if (registered?.id !== id) continue
     await deleteSchemas(registry, { subject, version, isPermanent: true }, AbortSignal.timeout(30_000))
     subjects.add(subject)

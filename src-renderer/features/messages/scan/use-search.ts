@@ -39,6 +39,7 @@ export interface Searching {
   readonly submit: (draft: QueryDraft) => void
   /** The filter of the submitted query, as long as the field still contains it, combined with that of a link (`search.linked`). */
   readonly submittedFilter: ScanFilter | null
+  /** Filters that the user has chosen among the values of the records' fields, in addition to the query. */
   readonly fieldFilters: readonly FieldValueFilter[]
   readonly setFieldFilters: (filters: readonly FieldValueFilter[]) => void
   /** The submitted search and the field filters together. */
@@ -66,14 +67,30 @@ const useRequestedSearch = create<{ readonly key: string; readonly draft: QueryD
 export const requestScan = (connection: string, topic: string, draft: QueryDraft): void =>
   useRequestedSearch.setState({ key: scanKey(connection, topic), draft })
 
+/** Calls `onRequest` once for each search that `requestScan` has requested for this topic. */
+function useSearchRequests(key: string, onRequest: (draft: QueryDraft) => void): void {
+  const requestedDraft = useRequestedSearch(state => (state.key === key ? state.draft : null))
+  // The effect runs after every render. It removes the request from the store, so that the request is handled only once.
+  useEffect(() => {
+    if (requestedDraft === null) return
+    useRequestedSearch.setState({ draft: null })
+    onRequest(requestedDraft)
+  })
+}
+
+/** The numbers of hits at which the user can have a scan stop. */
 export const hitsChoices = [1_000, 10_000, 100_000] as const
-const noFilters: readonly FieldValueFilter[] = []
 const defaultOptions = { hitsMax: 1_000 }
 const isOptions = (value: unknown): value is typeof defaultOptions =>
   hitsChoices.some(count => count === (value as Partial<typeof defaultOptions> | null)?.hitsMax)
 export const useSearchOptions = () => useRemembered('scan.options', defaultOptions, isOptions)
 
-/** Holds the search field's state. The scan is derived from the field and the read context, so a change to either restarts it. */
+const noFilters: readonly FieldValueFilter[] = []
+
+/**
+ * Holds the search field's state. No event handler starts a scan directly. Instead, the scan's request is derived from the field, the
+ * field filters and the read context, and `useScan` starts a scan whenever that request changes.
+ */
 export function useSearch({ opening: initial, context, fields, isLive, onLeaveLive }: SearchInput): Searching {
   const key = scanKey(context.connection, context.topic)
   const [search, setSearch] = useState(initial.search)
@@ -84,37 +101,37 @@ export function useSearch({ opening: initial, context, fields, isLive, onLeaveLi
   const submit = (draft: QueryDraft) => {
     setSearch({ ...search, ...searchFor(draft, Date.now()) })
     if (!canSearch(draft)) return
+    // Clearing the last scan makes `useScan` start a new one, even if the request is the same as before.
     clearScan(key)
     setHistory(withRecentSearch(history, key, draft))
   }
-  // Picks up a search that another component has requested with `requestScan`.
-  const requestedDraft = useRequestedSearch(state => (state.key === key ? state.draft : null))
-  useEffect(() => {
-    if (requestedDraft === null) return
-    useRequestedSearch.setState({ draft: null })
-    submit(requestedDraft)
+  useSearchRequests(key, draft => {
+    submit(draft)
     if (isLive) onLeaveLive()
   })
-  const submittedQuery = useMemo(() => activeSearch(search), [search])
-  // Links from earlier releases may have a search that cannot be written as a query. It is kept apart from the search field.
-  const { linked } = search
+
+  // The active query is the submitted one, unless the user has since edited the field so that its hits no longer apply. It is then null.
+  const activeQuery = useMemo(() => activeSearch(search), [search])
   const submittedFilter = useMemo(() => {
-    const linkFilter = readLegacyLink(linked)
-    const linkFilterWithZone =
-      linkFilter?.kind === 'text' || linkFilter?.kind === 'path' ? { ...linkFilter, timeZone } : linkFilter
-    return combineFilters([
-      submittedQuery && draftToFilter(submittedQuery, { timeZone, nowMs: submittedQuery.nowMs }),
-      linkFilterWithZone,
-    ])
-  }, [submittedQuery, linked, timeZone])
+    const queryFilter = activeQuery && draftToFilter(activeQuery, { timeZone, nowMs: activeQuery.nowMs })
+    return combineFilters([queryFilter, toLinkFilter(search.linked, timeZone)])
+  }, [activeQuery, search.linked, timeZone])
   const filter = useMemo(() => combineFilters([submittedFilter, ...fieldFilters]), [submittedFilter, fieldFilters])
-  const queryFields = useMemo(() => listFields(submittedQuery?.text ?? ''), [submittedQuery?.text])
+  const queryFields = useMemo(() => listFields(activeQuery?.text ?? ''), [activeQuery?.text])
   const request = useMemo(
     () => (filter === null || isLive ? null : { ...context, filter, hitsMax, fields: appendColumnPaths(fields, queryFields) }),
     [filter, isLive, context, hitsMax, fields, queryFields],
   )
-  const scan = useScan(key, request, search.submitted !== null)
+  // An edit can deactivate the query, but `search.submitted` stays until the field is emptied. Until then, the edit may be undone.
+  const keepsHits = search.submitted !== null
+  const scan = useScan(key, request, keepsHits)
   return { search, setSearch, submit, submittedFilter, fieldFilters, setFieldFilters, filter, queryFields, scan }
+}
+
+/** Links from earlier releases may have a search that cannot be written as a query. It is kept apart from the search field. */
+function toLinkFilter(linkedSearch: Search['linked'], timeZone: string): ScanFilter | null {
+  const linkFilter = readLegacyLink(linkedSearch)
+  return linkFilter?.kind === 'text' || linkFilter?.kind === 'path' ? { ...linkFilter, timeZone } : linkFilter
 }
 
 /** Adds a condition to the query, and runs it. Returns the new query. */
@@ -135,10 +152,15 @@ function useScan(key: string, request: ScanRequest | null, keepsHits: boolean): 
   const lastRequest = lastRun?.request
   const isStarted = useMemo(() => JSON.stringify(lastRequest) === id, [lastRequest, id])
   useEffect(() => {
-    if (request === null) (keepsHits ? cancelScan : clearScan)(key)
+    if (request === null) {
+      if (keepsHits) cancelScan(key)
+      else clearScan(key)
+      return
+    }
     // Only the active tab starts scans: few are retained, so hidden tabs would keep evicting each other's.
-    else if (!isStarted && isActiveTab) startScan(request)
+    if (!isStarted && isActiveTab) startScan(request)
   }, [key, request, keepsHits, isStarted, isActiveTab])
+  // Until the effect has started this request's scan, `startedScan` stands in for it: a running scan without hits.
   const state = isStarted && lastRun !== undefined ? lastRun.state : startedScan
   return useMemo(() => {
     if (request === null) return null

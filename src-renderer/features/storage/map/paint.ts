@@ -1,11 +1,12 @@
 // Drawing primitives for the storage map, the canvas that shows a partition's segments and batches as boxes. A tone names the kind of data
 // in a box, such as `active` or `aborted`, and selects its color from the theme.
+
 /** A canvas context, with access to the current theme's colors and fonts. */
 export interface Paint {
   readonly context: CanvasRenderingContext2D
   readonly widthPx: number
   readonly heightPx: number
-  /** Returns the value of a CSS variable, such as `text` or `tone-active`. */
+  /** Returns the value of any CSS variable of the theme: a color such as `tone-active`, but also a font such as `font-mono`. */
   readonly colour: (name: string) => string
 }
 
@@ -38,13 +39,15 @@ export interface Box {
 }
 
 const radiusPx = 4
+/** A box up to this width is too narrow for fully rounded corners. */
+const narrowBoxMaxPx = 8
 
-/** Draws part of a file in the color of its kind. Very narrow parts get no rounded corners. */
+/** Fills a box with the color of its tone, and hatches it if the tone calls for that. */
 export function drawBox({ context, colour }: Paint, box: Box, tone: string): void {
   const { x, y, width, height } = box
   context.fillStyle = colour(`tone-${tone}`)
   context.beginPath()
-  context.roundRect(x, y, width, height, width > 8 ? radiusPx : Math.min(1, width / 3))
+  context.roundRect(x, y, width, height, width > narrowBoxMaxPx ? radiusPx : Math.min(1, width / 3))
   context.fill()
   const hatchColour = hatchColours[tone]
   if (hatchColour !== undefined) drawHatch(context, box, colour(hatchColour))
@@ -64,10 +67,15 @@ function drawHatch(context: CanvasRenderingContext2D, { x, y, width, height }: B
   context.strokeStyle = colour
   context.lineWidth = 1.5
   context.beginPath()
-  const firstX = Math.max(x, 0) - height
-  for (let at = firstX - (firstX % hatchSpacingPx); at < Math.min(x + width, context.canvas.width); at += hatchSpacingPx) {
-    context.moveTo(at, y + height)
-    context.lineTo(at + height, y)
+  // A box may reach beyond the canvas, and needs no lines there.
+  const leftX = Math.max(x, 0)
+  const rightX = Math.min(x + width, context.canvas.width)
+  // Each line rises at 45 degrees from the bottom edge. To cover the top left corner, the first one begins `height` further left.
+  const firstX = leftX - height
+  const firstXOnGrid = firstX - (firstX % hatchSpacingPx)
+  for (let bottomX = firstXOnGrid; bottomX < rightX; bottomX += hatchSpacingPx) {
+    context.moveTo(bottomX, y + height)
+    context.lineTo(bottomX + height, y)
   }
   context.stroke()
   context.restore()
@@ -77,8 +85,15 @@ export function drawOutline({ context, colour }: Paint, { x, y, width, height }:
   context.strokeStyle = colour(colourName)
   context.lineWidth = lineWidth
   context.beginPath()
+  // A stroke is centered on its path, so the path is inset to keep the outline inside the box.
   const inset = lineWidth / 2
-  context.roundRect(x + inset, y + inset, Math.max(1, width - lineWidth), height - lineWidth, width > 8 ? radiusPx : 1)
+  context.roundRect(
+    x + inset,
+    y + inset,
+    Math.max(1, width - lineWidth),
+    height - lineWidth,
+    width > narrowBoxMaxPx ? radiusPx : 1,
+  )
   context.stroke()
 }
 
@@ -91,29 +106,37 @@ export interface TextStyle {
   readonly background?: string
 }
 
-/** Draws one line of text, truncating it if it does not fit. If hardly any of it fits, draws nothing. */
+const defaultFontSizePx = 11
+const backgroundPaddingPx = 3
+/** For each alignment, where the text is anchored within the available width: 0 is the left edge, and 1 the right. */
+const anchorShares = { start: 0, center: 0.5, end: 1 }
+
+function applyFont({ context, colour: readCssVariable }: Paint, { sizePx = defaultFontSizePx, mono = false }: TextStyle): void {
+  context.font = `${sizePx}px ${readCssVariable(mono ? 'font-mono' : 'font-ui')}`
+}
+
+/** Draws one line of text, centered vertically on `y`. It is truncated to fit `width`. If hardly any of it fits, nothing is drawn. */
 export function drawText(paint: Paint, text: string, { x, y, width }: Omit<Box, 'height'>, style: TextStyle): void {
   const { context, colour } = paint
-  const { sizePx = 11, mono = false, align = 'start' } = style
-  context.font = `${sizePx}px ${colour(mono ? 'font-mono' : 'font-ui')}`
+  const { sizePx = defaultFontSizePx, align = 'start' } = style
+  applyFont(paint, style)
   const shown = truncateToFit(text, width, part => context.measureText(part).width)
   if (shown === '') return
   if (style.background !== undefined) {
     context.fillStyle = colour(style.background)
-    context.fillRect(x - 3, y - sizePx, context.measureText(shown).width + 6, sizePx * 2)
+    const backgroundWidthPx = context.measureText(shown).width + 2 * backgroundPaddingPx
+    context.fillRect(x - backgroundPaddingPx, y - sizePx, backgroundWidthPx, sizePx * 2)
   }
   context.fillStyle = colour(style.colour)
   context.textAlign = align
   context.textBaseline = 'middle'
-  context.fillText(shown, align === 'start' ? x : align === 'end' ? x + width : x + width / 2, y)
+  context.fillText(shown, x + width * anchorShares[align], y)
 }
 
 /** Draws the first of these texts that fits. It never truncates, because a truncated number is a wrong number. */
 export function drawFirstThatFits(paint: Paint, texts: readonly string[], box: Omit<Box, 'height'>, style: TextStyle): void {
-  const { context, colour } = paint
-  const { sizePx = 11, mono = false } = style
-  context.font = `${sizePx}px ${colour(mono ? 'font-mono' : 'font-ui')}`
-  const fitting = texts.find(text => context.measureText(text).width <= box.width)
+  applyFont(paint, style)
+  const fitting = texts.find(text => paint.context.measureText(text).width <= box.width)
   if (fitting !== undefined) drawText(paint, fitting, box, style)
 }
 
