@@ -16,11 +16,20 @@ export interface StreamState {
   readonly isEnded: boolean
 }
 
+const healthy: StreamState = { failure: undefined, isEnded: false }
+
+/** An outage lasts from a stream's first failure until its next item, and so may span several retries. */
+interface Outage {
+  readonly sinceMs: number
+  /** Set when the retry timer fires. It tells the next run of the effect that it is a retry. */
+  isRetryDue: boolean
+}
+
 /**
- * Reads a stream while the component is mounted. Reopens it when `input` changes (by value), after a reconnect, and shortly after a
- * transient failure, which is reported only if it persists. A null `input` closes the stream. `onStart` runs each time it is opened.
- * The stream is also closed while its tab is hidden: every stream starts with the current state, so nothing is missed. Set `whileHidden`
- * for streams that would lose items.
+ * Reads a stream from the main process while the component is mounted. `onStart` runs each time the stream is opened.
+ * - The stream is reopened when `input` changes (by value), after a reconnect, and shortly after a failure that is worth retrying.
+ * - It is closed while `input` is null, and while its tab is hidden. Most streams start with the current state, so they miss nothing in
+ *   between. Set `whileHidden` for a stream that would lose items.
  */
 export function useStream<N extends StreamName>(
   name: N,
@@ -31,62 +40,71 @@ export function useStream<N extends StreamName>(
 ): StreamState {
   const isVisible = useIsVisible()
   const isSuspended = !isVisible && options.whileHidden !== true
-  // Identifies the input by value. It is empty while the stream is to be closed.
-  const key = input === null || isSuspended ? '' : JSON.stringify(input ?? {})
+  // Identifies the input by value. It is empty while the stream should be closed.
+  const inputKey = input === null || isSuspended ? '' : JSON.stringify(input ?? {})
   // Changes after each reconnect. It is 0 until the main process is first connected.
   const generation = useGeneration(input)
   const [state, setState] = useState<StreamState>(healthy)
-  // Incrementing this reopens the stream.
-  const [attempt, setAttempt] = useState(0)
+  // The effect below depends on this counter, so incrementing it reopens the stream.
+  const [retryCount, setRetryCount] = useState(0)
   const latest = useLatestValue({ input, onItem, onStart })
-  // Set from the first failure until an item arrives. `isRetry` is true if the retry timer is what reopens the stream.
-  const ongoingOutage = useRef<{ sinceMs: number; isRetry: boolean } | undefined>(undefined)
+  const ongoingOutage = useRef<Outage | undefined>(undefined)
 
+  // Each run of this effect opens the stream once.
   useEffect(() => {
-    if (key === '' || generation === 0) return undefined
+    if (inputKey === '' || generation === 0) return undefined
     const abort = new AbortController()
-    let timer: ReturnType<typeof setTimeout> | undefined
-    const isRetry = ongoingOutage.current?.isRetry === true
+    let retryTimer: ReturnType<typeof setTimeout> | undefined
+    // A retry continues the outage, and keeps showing its failure. If the stream is opened for any other reason, it starts afresh.
+    const isRetry = ongoingOutage.current?.isRetryDue === true
     if (!isRetry) ongoingOutage.current = undefined
-    const clearFailure = () => {
+
+    const endOutage = () => {
       if (ongoingOutage.current !== undefined) setState(healthy)
       ongoingOutage.current = undefined
     }
-    const run = async () => {
-      const { input: request, onStart: start } = latest.current
-      start()
+    const handleFailure = (failure: Failure) => {
+      const outage: Outage = { sinceMs: ongoingOutage.current?.sinceMs ?? performance.now(), isRetryDue: false }
+      ongoingOutage.current = outage
+      if (shouldShow(failure, outage)) setState({ failure, isEnded: true })
+      if (!shouldRetry(failure)) return
+      retryTimer = setTimeout(() => {
+        outage.isRetryDue = true
+        setRetryCount(count => count + 1)
+      }, retryAfterMs)
+    }
+    const readStream = async () => {
+      const { input: latestInput, onStart: notifyStart } = latest.current
+      notifyStart()
       if (!isRetry) setState(healthy)
       try {
-        for await (const item of bridge.stream(name, request as InputOf<N>, abort.signal)) {
+        for await (const item of bridge.stream(name, latestInput as InputOf<N>, abort.signal)) {
           if (abort.signal.aborted) return
-          clearFailure()
+          endOutage()
           latest.current.onItem(item)
         }
         if (!abort.signal.aborted) setState({ failure: undefined, isEnded: true })
       } catch (error) {
-        if (abort.signal.aborted) return
-        const failure = failureOf(error)
-        const outage = { sinceMs: ongoingOutage.current?.sinceMs ?? performance.now(), isRetry: false }
-        ongoingOutage.current = outage
-        const hasPersisted = performance.now() - outage.sinceMs >= retryForMs
-        if (!isTransient(failure) || hasPersisted) setState({ failure, isEnded: true })
-        if (failure.code === 'UNREACHABLE' || failure.retriable === true)
-          timer = setTimeout(() => {
-            outage.isRetry = true
-            setAttempt(count => count + 1)
-          }, retryAfterMs)
+        if (!abort.signal.aborted) handleFailure(failureOf(error))
       }
     }
-    void run()
+    void readStream()
     return () => {
-      clearTimeout(timer)
+      clearTimeout(retryTimer)
       abort.abort()
     }
-  }, [name, key, generation, attempt, latest])
+  }, [name, inputKey, generation, retryCount, latest])
   return state
 }
 
-const healthy: StreamState = { failure: undefined, isEnded: false }
+/** A transient failure, as during a broker restart, is shown only once the outage has lasted a while. Any other is shown at once. */
+function shouldShow(failure: Failure, { sinceMs }: Outage): boolean {
+  const hasPersisted = performance.now() - sinceMs >= retryForMs
+  return !isTransient(failure) || hasPersisted
+}
+
+/** Retries continue even while the failure is being shown, so that the page recovers by itself. */
+const shouldRetry = ({ code, retriable }: Failure): boolean => code === 'UNREACHABLE' || retriable === true
 
 /** Whether the tab is active, or was until a moment ago. */
 function useIsVisible(): boolean {

@@ -1,6 +1,9 @@
 // Loads and reloads the TLS key stores and trust stores of a node's listeners. They come from the properties file, unless dynamic configs
-// (KIP-226) override them. A starting node needs TLS to fetch the current metadata, so until it has caught up, it takes the dynamic
-// configs from its own copy of the metadata log. Those may be outdated, so the stores of the properties file are kept as a fallback.
+// (KIP-226) override them. The dynamic configs are part of the cluster's metadata, but a node needs TLS to fetch that metadata. So:
+// 1. At startup, `open` takes the dynamic configs from the node's own copy of the metadata log. They may be outdated, so it also loads the
+//    stores of the properties file as a `fallback`, which is tried if a controller rejects the connection.
+// 2. Once the node has the current metadata, `caughtUp` drops the fallbacks.
+// 3. From then on, `validate` checks each request to change a store, and `renew` loads the changed stores.
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { ServerIdentity, TlsOptions } from '../../kafka/env/network.ts'
 import { ConfigError } from '../config/config-error.ts'
@@ -12,7 +15,9 @@ import { findIncompatibility } from './store-compatibility.ts'
 
 /** What this node does with a listener: it serves it, connects to it on other nodes, or both. */
 export interface ListenerUse {
+  /** This node accepts connections on the listener. */
   readonly isServed: boolean
+  /** This node connects to the listener of other nodes, as with the inter-broker listener. */
   readonly isDialed: boolean
 }
 
@@ -33,6 +38,10 @@ interface LoadedStores {
 
 const noDynamicConfigs: DynamicConfigs = new Map()
 
+/** True for a name such as `listener.name.<listener>.ssl.keystore.location`. */
+const isStoreConfigOf = (listener: string, configName: string): boolean =>
+  configName.startsWith(prefixed(listener, '')) && isStoreProperty(configName)
+
 /** The key stores and trust stores in use, by listener. Accepted and outgoing connections always share them (SEC-16). */
 export class ListenerStores {
   readonly #parts: ListenerStoresParts
@@ -42,6 +51,7 @@ export class ListenerStores {
   readonly #renewalCallbacks = new Map<string, (identity: ServerIdentity) => void>()
   #storedConfigs: DynamicConfigs | undefined
   #isCaughtUp = false
+  /** The last reload that was requested. The next one waits for it. */
   #renewing: Promise<void> = Promise.resolve()
 
   constructor(parts: ListenerStoresParts) {
@@ -67,10 +77,12 @@ export class ListenerStores {
     this.#renewalCallbacks.set(listener, renew)
   }
 
+  /** The TLS options for connecting to this listener on another node. */
   outgoing(listener: string): TlsOptions | undefined {
     return this.#loaded.get(listener)?.outgoing
   }
 
+  /** Like `outgoing`, with the stores of the properties file. Only available until the node has caught up. */
   fallback(listener: string): TlsOptions | undefined {
     return this.#fallbacks.get(listener)
   }
@@ -81,16 +93,20 @@ export class ListenerStores {
     this.#fallbacks.clear()
   }
 
-  /** Returns why the node cannot use the stores in `configs`, if so. `names` are the configs that the request sets or deletes. */
-  async validate(configs: DynamicConfigs, names: readonly string[]): Promise<string | undefined> {
+  /**
+   * Checks a request to alter configs. Returns why the node could not use the resulting stores, or undefined if it can. `configs` are the
+   * dynamic configs after the request, and `changedNames` are those that the request sets or deletes.
+   */
+  async validate(configs: DynamicConfigs, changedNames: readonly string[]): Promise<string | undefined> {
     for (const [listener, { stores: current }] of this.#loaded) {
-      if (!names.some(name => name.startsWith(prefixed(listener, '')) && isStoreProperty(name))) continue
+      if (!changedNames.some(name => isStoreConfigOf(listener, name))) continue
       try {
         const settings = this.#resolveSettings(listener, configs)
         const next = await this.#load(listener, configs)
         checkStoreTypes(settings, this.#parts.env)
-        // An empty value would silently replace the trust store with the system's authorities.
-        if (next.caPem === undefined && current.caPem !== undefined && settings.value('ssl.truststore.location') === '')
+        // An empty location would silently replace the trust store (`caPem`) with the system's certificate authorities.
+        const losesTrustStore = next.caPem === undefined && current.caPem !== undefined
+        if (losesTrustStore && settings.value('ssl.truststore.location') === '')
           throw new ConfigError('ssl.truststore.location is empty')
         await this.#checkCompatible(listener, current, next)
       } catch (error) {
@@ -101,36 +117,39 @@ export class ListenerStores {
     return undefined
   }
 
-  /** Reloads all stores, after any reload in progress. A listener whose new stores are refused keeps its old ones. */
+  /**
+   * Reloads all stores, after any reload in progress. A listener keeps its old stores if the new ones cannot be loaded or, with
+   * `checksCompatibility`, if they would break the connections between nodes. The first reload after startup omits that check, because the
+   * node may have missed the intermediate steps of a certificate rotation.
+   */
   renew({ checksCompatibility }: { readonly checksCompatibility: boolean }): Promise<void> {
     this.#renewing = this.#renewing.then(async () => {
-      for (const [name, { stores }] of this.#loaded) await this.#renewOne(name, stores, checksCompatibility)
+      for (const [listener, { stores }] of this.#loaded) await this.#renewOne(listener, stores, checksCompatibility)
     })
     return this.#renewing
   }
 
-  async #renewOne(name: string, current: Stores, checksCompatibility: boolean): Promise<void> {
+  async #renewOne(listener: string, current: Stores, checksCompatibility: boolean): Promise<void> {
     const { logger } = this.#parts.env
     try {
-      const stores = await this.#load(name, this.#readDynamicConfigs())
-      if (JSON.stringify(stores) === JSON.stringify(current)) return
-      if (checksCompatibility) await this.#checkCompatible(name, current, stores)
-      this.#renewalCallbacks.get(name)?.(serverIdentity(stores))
-      this.#loaded.set(name, { stores, outgoing: this.#toOutgoingOptions(name, stores) })
-      logger.write('info', 'certificate.renewed', { listener: name })
+      const next = await this.#load(listener, this.#readDynamicConfigs())
+      if (JSON.stringify(next) === JSON.stringify(current)) return
+      if (checksCompatibility) await this.#checkCompatible(listener, current, next)
+      this.#renewalCallbacks.get(listener)?.(serverIdentity(next))
+      this.#loaded.set(listener, { stores: next, outgoing: this.#toOutgoingOptions(listener, next) })
+      logger.write('info', 'certificate.renewed', { listener })
     } catch (error) {
-      logger.write('error', 'certificate.refused', { listener: name, error: (error as Error).message })
+      logger.write('error', 'certificate.refused', { listener, error: (error as Error).message })
     }
   }
 
   /**
-   * Tries the dynamic configs of both stores, then of only the trust store, then of only the key store. A store may be unusable, because
-   * its file was deleted or an earlier release accepted an invalid value. It is skipped here, and `renew` reports it.
+   * Loads as many of the dynamically configured stores as are usable: both, or else only the trust store, or else only the key store. The
+   * other one then comes from the properties file. Returns undefined if none is usable, or if there are none.
+   * A store may be unusable because its file was deleted, or an earlier release accepted an invalid value. `renew` reports that later.
    */
   async #loadDynamic(listener: string): Promise<Stores | undefined> {
-    const storeConfigs = [...this.#readDynamicConfigs()].filter(
-      ([name]) => name.startsWith(prefixed(listener, '')) && isStoreProperty(name),
-    )
+    const storeConfigs = [...this.#readDynamicConfigs()].filter(([name]) => isStoreConfigOf(listener, name))
     const trustStoreConfigs = storeConfigs.filter(([name]) => name.includes('.ssl.truststore.'))
     const keyStoreConfigs = storeConfigs.filter(entry => !trustStoreConfigs.includes(entry))
     for (const configs of [storeConfigs, trustStoreConfigs, keyStoreConfigs].filter(entries => entries.length > 0)) {
@@ -142,10 +161,11 @@ export class ListenerStores {
 
   async #load(listener: string, configs: DynamicConfigs): Promise<Stores> {
     const stores = await loadStores(this.#resolveSettings(listener, configs).value, this.#parts.env)
+    // A listener that accepts connections needs a certificate and its key. `serverIdentity` throws ConfigError if the stores lack them.
     return this.#parts.useOf(listener).isServed ? serverIdentity(stores) : stores
   }
 
-  /** Throws ConfigError if the new stores would break the connections between nodes. Other listeners need no check. */
+  /** Throws ConfigError if the new stores would break the connections between nodes. A listener for clients only needs no check. */
   async #checkCompatible(listener: string, current: Stores, next: Stores): Promise<void> {
     const { env, layers, useOf } = this.#parts
     const { isDialed, isServed } = useOf(listener)

@@ -1,6 +1,12 @@
-// Delivers the records of one share partition to the members of a share group (KIP-932). The ledger is the in-memory state of the
-// records in flight, kept as runs: ranges of offsets with the same state. Its changes are stored by the share coordinator. A record
-// that is rejected or reaches the delivery limit is `archiving` until it has been written to the group's dead-letter topic, if any.
+// Delivers the records of one share partition to the members of a share group (KIP-932).
+// The *ledger* is the in-memory state of the records in flight. It consists of *runs*, which are ranges of offsets with the same state.
+// The ledger's changes are written to the share coordinator, and are *unstored* until then.
+//
+// A record goes through these steps:
+// 1. A fetch locks it for a member (`acquire`), checks that this broker is still the leader (`confirm`), and sends it (`handOver`).
+// 2. The member acknowledges it. If the member leaves or the lock expires first, the record can be delivered again.
+// 3. If the record is rejected or reaches the delivery limit, and the group has a dead-letter topic, its state becomes `archiving`. Once
+//    that state is stored, the archiver copies the record to that topic, and the result is stored in turn.
 import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { SharePartitionId, ShareStateStore, StoreAnswer } from '../coordinator/share-state/store.ts'
@@ -9,7 +15,7 @@ import type { Acknowledgement } from './acknowledgements.ts'
 import { Acquisition, nextAcquirable, type Wanted } from './acquisition.ts'
 import { DeadLetterArchiver } from './dead-letter-archiver.ts'
 import type { DeadLetters } from './dead-letter-port.ts'
-import type { ShareActivityLog, Worker } from './activity-log.ts'
+import type { ShareActivityLog, Worker as ShareMember } from './activity-log.ts'
 import type { DeliveryRules, Ledger, DeliveryOutcome } from './ledger.ts'
 import { LockTimer } from './lock-timer.ts'
 import { type Lock, sizeOf } from './runs.ts'
@@ -68,6 +74,7 @@ export class Deliveries {
   readonly #partition: DeliveriesOptions['partition']
   readonly #log: ShareLog
   readonly #ports: SharePorts
+  /** `#writer.flush()` runs `#write`, one call at a time, and resolves with the coordinator's response. */
   readonly #writer = new ShareStateWriter(() => this.#write())
   readonly #lockTimer: LockTimer
   readonly #archiver: DeadLetterArchiver
@@ -89,7 +96,7 @@ export class Deliveries {
       history,
       ports,
       onFinished: () => this.store(),
-      // Each successful write of the state starts the archiver again.
+      // The archiver has no retry timer of its own. Retrying the write is enough, because each successful one starts the archiver again.
       onFailed: () => this.#scheduleStoreRetry(),
     })
   }
@@ -110,12 +117,13 @@ export class Deliveries {
     return !hasRecordsInProgress && !this.ledger.hasUnstored && !this.#writer.isBusy && this.#cancelRetry === undefined
   }
 
-  /** Returns how many bytes a fetch could get now, counted up to `bytesMax`. If `bytesMax` is 1, the log need not be read. */
+  /** Returns how many bytes a fetch could get now, counted up to `bytesMax`. */
   bytesAvailable(bytesMax: number): number {
     const { settings } = this
-    const fromOffset = 0
-    const nextOffset = nextAcquirable(this.ledger, settings, fromOffset)
+    const anyOffset = 0
+    const nextOffset = nextAcquirable(this.ledger, settings, anyOffset)
     if (nextOffset >= this.#log.readableEnd(settings)) return 0
+    // There is a record, so there is at least one byte. The log is only read if the caller needs to know more than that.
     return bytesMax <= 1 ? 1 : this.#log.bytesFrom(Math.max(nextOffset, this.#log.startOffset), bytesMax, settings)
   }
 
@@ -146,7 +154,7 @@ export class Deliveries {
   }
 
   /** Called when the acquired records are sent to the member. Their lock timeout starts now. */
-  handOver({ lock, recordCount }: Acquisition, member: Worker): void {
+  handOver({ lock, recordCount }: Acquisition, member: ShareMember): void {
     this.#startLockTimeout(lock)
     this.history.count(member, 'delivered', recordCount)
   }
@@ -158,7 +166,7 @@ export class Deliveries {
   }
 
   /** Applies all of the acknowledgements or none of them, and resolves once the new state is stored (SH-04). */
-  async acknowledge(member: Worker, acknowledgements: readonly Acknowledgement[]): Promise<AcknowledgeResult> {
+  async acknowledge(member: ShareMember, acknowledgements: readonly Acknowledgement[]): Promise<AcknowledgeResult> {
     const hasRenewal = acknowledgements.some(({ type }) => type === 'renew')
     if (hasRenewal && !this.settings.mayRenew)
       return { error: 'INVALID_RECORD_STATE', message: 'This group does not allow renewals (share.renew.acknowledge.enable).' }
@@ -175,6 +183,7 @@ export class Deliveries {
     this.#reportOutcomes(outcomes)
     const answer = await this.#writer.flush()
     if (answer.error === 'NONE') return answer
+    // If the state is fenced, the client has to look up the leader again. After any other error, this broker keeps retrying the write.
     return { error: fencingErrors.includes(answer.error) ? 'NOT_LEADER_OR_FOLLOWER' : 'COORDINATOR_NOT_AVAILABLE' }
   }
 
@@ -229,7 +238,8 @@ export class Deliveries {
     if (this.#isEnded) return { error: 'FENCED_STATE_EPOCH' }
     const { id, leaderEpoch, changed } = this.#partition
     const { keep: markUnstoredAgain, ...changes } = this.ledger.takeUnstored()
-    // The runs are copied, because the ledger can change during the write. Only those that this write stores may be archived afterwards.
+    // A record may only go to the dead-letter topic once its `archiving` state is stored, so that a new leader can finish the work. The
+    // ledger can change during the write, so the runs that have this state now are copied.
     const archivingRuns = this.ledger.runs.filter(({ state }) => state === 'archiving').map(run => ({ ...run }))
     const response = await this.#ports.store.write(id, { ...changes, stateEpoch: this.stateEpoch, leaderEpoch })
     if (response.error === 'NONE') {

@@ -1,5 +1,5 @@
 // Checks the batches that a partition's leader is about to append, and stamps them with timestamps, offsets and the leader epoch. Batches
-// are changed in place.
+// are changed in place. The functions that read a batch take its bytes and its start position, which is 0 for the first or only batch.
 import { assert } from '../../kafka/base/assert.ts'
 import {
   batchIsLogAppendTime,
@@ -63,15 +63,14 @@ export function judgeLeaderAppend(
   env: StorageEnv,
 ): LeaderVerdict {
   const nowMs = env.clock.nowMs()
-  // Batches that the brokers have created themselves are not validated, except for the epochs of a transaction marker.
+  // The brokers create the batches of all other origins themselves. Only the epochs of a coordinator's transaction marker are checked.
   if (options.origin !== 'client') {
-    const rejection =
-      options.origin === 'coordinator'
-        ? checkMarkerEpochs(receivedBytes, options.transactionVersion ?? 0, log.producerStates, env)
-        : undefined
-    return rejection === undefined
-      ? acceptWithAppendTime(receivedBytes, options, config, nowMs, env)
-      : { kind: 'rejected', rejection }
+    const isFromCoordinator = options.origin === 'coordinator'
+    const markerRejection = isFromCoordinator
+      ? checkMarkerEpochs(receivedBytes, options.transactionVersion ?? 0, log.producerStates, env)
+      : undefined
+    if (markerRejection !== undefined) return { kind: 'rejected', rejection: markerRejection }
+    return acceptWithAppendTime(receivedBytes, options, config, nowMs, env)
   }
   const summary = validateClientBatch(receivedBytes, rules, {
     nowMs,
@@ -84,11 +83,15 @@ export function judgeLeaderAppend(
   if (sequenceVerdict !== undefined) return sequenceVerdict
   if (config.timestampType === 'CreateTime') correctMaxTimestamp(receivedBytes, summary.maxTimestampMs, env)
   const bytes = needsRecompression(receivedBytes, rules) ? recompress(receivedBytes, summary, config, env) : receivedBytes
+  // Recompression may have made the batch larger.
   const rejection = sizeRejection(bytes.length, rules)
   return rejection === undefined ? acceptWithAppendTime(bytes, options, config, nowMs, env) : { kind: 'rejected', rejection }
 }
 
-/** Corrects the batch's max timestamp, which some clients leave at -1 or 0. Retention and the time index rely on it (PROD-15). */
+/**
+ * For a topic with CreateTime, corrects the batch's max timestamp, which some clients leave at -1 or 0. Retention and the time index rely
+ * on it (PROD-15). Stamping also resets the batch's timestamp type, in case the client has set it to LogAppendTime.
+ */
 function correctMaxTimestamp(bytes: Uint8Array, maxTimestampMs: number, env: StorageEnv): void {
   if (batchMaxTimestamp(bytes, 0) !== maxTimestampMs || batchIsLogAppendTime(bytes, 0))
     stampMaxTimestamp(bytes, 0, maxTimestampMs, env.crc32c)
@@ -106,8 +109,9 @@ function checkSequence(bytes: Uint8Array, options: LeaderAppend, log: TargetLog)
   // Restoring the local cluster from a snapshot removes a producer's newer batches, which leaves a gap in its sequence. That gap is
   // accepted, because the error would be fatal to a librdkafka producer. A transaction, however, must not continue without its batches.
   const batchBeforeGap = verdict.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' ? producerState?.batches.at(-1) : undefined
-  if (batchBeforeGap !== undefined && !batchIsTransactional(bytes, 0) && log.isRestored(batchBeforeGap.lastOffset))
-    return undefined
+  const isAcceptableGap =
+    batchBeforeGap !== undefined && !batchIsTransactional(bytes, 0) && log.isRestored(batchBeforeGap.lastOffset)
+  if (isAcceptableGap) return undefined
   return { kind: 'rejected', rejection: { error: verdict.error, message: verdict.message } }
 }
 
@@ -122,11 +126,10 @@ function checkMarkerEpochs(
   const producerState = marker === undefined ? undefined : producers.get(marker.producerId)
   if (marker === undefined || producerState === undefined) return undefined
   // With transactions v2, the marker that ends an open transaction must bump the producer epoch.
-  const needsHigherEpoch = transactionVersion >= 2 && producerState.currentTransactionFirstOffset >= 0
-  if (
-    marker.producerEpoch < producerState.producerEpoch ||
-    (needsHigherEpoch && marker.producerEpoch === producerState.producerEpoch)
-  ) {
+  const hasOpenTransaction = producerState.currentTransactionFirstOffset >= 0
+  const needsHigherEpoch = transactionVersion >= 2 && hasOpenTransaction
+  const producerEpochMin = needsHigherEpoch ? producerState.producerEpoch + 1 : producerState.producerEpoch
+  if (marker.producerEpoch < producerEpochMin) {
     return {
       error: 'INVALID_PRODUCER_EPOCH',
       message: `Marker epoch ${marker.producerEpoch} is too old for the producer's ${producerState.producerEpoch}`,
@@ -146,7 +149,7 @@ function recompress(bytes: Uint8Array, summary: RecordsSummary, config: LogConfi
   return convert(bytes, config.compression, config.compressionLevel, env)
 }
 
-/** Accepts the batches, and stamps them with the current time if the topic uses LogAppendTime (PROD-05). */
+/** Accepts the batches. With LogAppendTime, it stamps them with the current time (PROD-05), unless they are for the KRaft log. */
 function acceptWithAppendTime(
   bytes: Uint8Array,
   options: LeaderAppend,

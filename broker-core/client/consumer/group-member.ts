@@ -1,3 +1,6 @@
+// Connects a consumer's `poll` to the group protocol, which is running in the background. When a rebalance changes the consumer's
+// partitions, the protocol queues a *step* (assigned, revoked or lost) and waits. The next `poll` runs that step, which lets the protocol
+// continue. Errors of the protocol are handed over in the same way: they are stored, and the next `poll` throws them.
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { pause } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
@@ -37,8 +40,8 @@ export class ConsumerGroupMember {
   readonly #wakePoll: () => void
   /** Undefined before the first poll, and after the consumer has left. */
   #active: ActiveMembership | undefined
-  /** The error that ended the membership for good. */
-  #failure: KafkaClientError | undefined
+  /** The error that ended the membership for good. Every later poll throws it. */
+  #fatalError: KafkaClientError | undefined
   /** An error that the next poll throws once, while the member keeps retrying in the background. */
   #retriableError: KafkaClientError | undefined
 
@@ -65,10 +68,10 @@ export class ConsumerGroupMember {
 
   /**
    * Called during `poll`: joins the group if necessary and runs the steps that a rebalance waits for. Throws the error that ended
-   * the membership, and errors of listeners.
+   * the membership, and errors of the application's rebalance listener.
    */
   async advance(): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure
+    if (this.#fatalError !== undefined) throw this.#fatalError
     if (this.#active === undefined) this.#join()
     await this.#steps.run()
     const retriableError = this.#retriableError
@@ -89,9 +92,10 @@ export class ConsumerGroupMember {
       lose: (partitions: readonly TopicPartition[]) => this.#steps.add(() => this.#owner.lost(partitions)),
       onError: (error: KafkaClientError) => this.#events.trouble(error),
     }
-    this.#run(membership, events).catch((error: unknown) => {
+    this.#runWithRetries(membership, events).catch((error: unknown) => {
+      // The consumer has left, so the error only reports that cancellation.
       if (cancel.signal.aborted) return
-      this.#failure =
+      this.#fatalError =
         error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error)
       this.#wakePoll()
     })
@@ -99,12 +103,14 @@ export class ConsumerGroupMember {
 
   /**
    * Runs the membership, and retries after an error that an operator can fix (`needsOperator`), such as a missing ACL. The retry keeps
-   * the member id, so that the group does not wait for the old id to time out.
+   * the member id, so that the group does not wait for the old id to time out. Rejects with any other error, and when cancelled.
    */
-  async #run(membership: GroupMembership, events: MembershipEvents): Promise<void> {
+  async #runWithRetries(membership: GroupMembership, events: MembershipEvents): Promise<void> {
     while (!events.signal.aborted) {
+      // `run` takes part in all rebalances. It ends only with an error, or when it is cancelled.
       await membership.run(events).catch((error: unknown) => {
-        if (events.signal.aborted || !(error instanceof KafkaClientError) || !needsOperator(error)) throw error
+        const isRetriable = !events.signal.aborted && error instanceof KafkaClientError && needsOperator(error)
+        if (!isRetriable) throw error
         this.#retriableError = error
         this.#wakePoll()
       })
@@ -113,6 +119,7 @@ export class ConsumerGroupMember {
     }
   }
 
+  /** Triggers a rebalance, for example because the subscription has changed. */
   rejoin(): void {
     this.#active?.membership.rejoin()
   }
@@ -120,7 +127,7 @@ export class ConsumerGroupMember {
   /** Leaves the group. The next `advance` joins it again. */
   async leave(reason?: string): Promise<void> {
     const active = this.abandon()
-    if (this.#failure === undefined) await active?.membership.leave(reason)
+    if (this.#fatalError === undefined) await active?.membership.leave(reason)
   }
 
   /** Stops without notifying the coordinator, like a crashed process. Returns the membership that was stopped. */
@@ -138,8 +145,8 @@ export class ConsumerGroupMember {
 
 interface Step {
   readonly act: () => Promise<void>
+  /** Lets the rebalance continue. */
   resolve(): void
-  reject(reason: unknown): void
 }
 
 /**
@@ -154,10 +161,10 @@ class PollSteps {
     this.#wakePoll = wakePoll
   }
 
-  /** Adds a step. Resolves after a poll has run it. */
+  /** Adds a step. Resolves after a poll has run it, even if it has failed. Never settles if the step is dropped. */
   add(act: () => Promise<void>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#steps.push({ act, resolve, reject })
+    return new Promise(resolve => {
+      this.#steps.push({ act, resolve })
       this.#wakePoll()
     })
   }
@@ -168,7 +175,7 @@ class PollSteps {
         await step.act()
         step.resolve()
       } catch (error) {
-        // The rebalance continues, and the caller of `poll` gets the listener's error.
+        // The rebalance continues, and the caller of `poll` gets the error of the rebalance listener.
         step.resolve()
         throw error
       }

@@ -30,7 +30,7 @@ export interface ConnectionOptions {
    * With one request in flight, they stay valid until the next response. This saves copying for callers that keep nothing.
    */
   readonly lendsBytes?: boolean
-  /** The version of ApiVersions to begin with, for peers that close the connection on newer ones. */
+  /** The version of the first ApiVersions request, for peers that close the connection on newer ones. */
   readonly firstVersion?: number
 }
 
@@ -109,7 +109,13 @@ export async function openConnection(
 const inFlightMaxDefault = 5
 const waitingMaxDefault = 10_000
 
-/** Connects the socket to a request queue. However the connection ends, the queue rejects its pending calls. */
+/**
+ * Connects the socket to a request queue. The connection can end in three ways, and each rejects the pending calls with ConnectionLost:
+ * - `close`: the caller no longer needs it. This is not an error.
+ * - `giveUp`: this side has found a problem, such as a timeout, a malformed response or a failed re-authentication.
+ * - The peer closes the socket, or it breaks.
+ * The socket's `closed` handler runs in all three cases, and resolves the `closed` promise.
+ */
 function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptions, env: Pick<Env, 'timers'>): Link {
   // The splitter cuts the byte stream into response frames. The borrowing splitter leaves them in the socket's buffer, without a copy.
   const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createFrameSplitter
@@ -120,6 +126,7 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
   let resolveClosed: (reason: Error | undefined) => void = () => {}
   const closed = new Promise<Error | undefined>(resolve => (resolveClosed = resolve))
   const limits = { inFlightMax: options.inFlightMax ?? inFlightMaxDefault, waitingMax: options.waitingMax ?? waitingMaxDefault }
+  // The queue calls `giveUp` when a request times out.
   const queue: RequestQueue = createRequestQueue(socket, limits, env.timers, giveUp)
 
   function giveUp(reason: Error): void {
@@ -180,8 +187,6 @@ export async function openSession(
   const { endpoint } = connection
   let cancelRenewal: CancelTimer | undefined
   void connection.closed.then(() => cancelRenewal?.())
-  const firstExchange = await prepareSaslExchange(credentials, endpoint, env)
-  scheduleRenewal(await authenticate(connection, credentials.mechanism, firstExchange))
 
   /** `lifetimeMs` is the session lifetime that `authenticate` has returned. It is 0 if the session never expires. */
   function scheduleRenewal(lifetimeMs: number): void {
@@ -199,6 +204,9 @@ export async function openSession(
       connection.giveUp(error as Error)
     }
   }
+
+  const firstExchange = await prepareSaslExchange(credentials, endpoint, env)
+  scheduleRenewal(await authenticate(connection, credentials.mechanism, firstExchange))
 }
 
 /**

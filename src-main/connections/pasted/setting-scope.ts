@@ -1,10 +1,12 @@
-// An application's configuration also has the passwords and TLS switches of its database, its mail server and so on. This module
-// decides which pasted settings are meant for Kafka. It first finds the Kafka addresses, and then accepts the settings that have a
-// name which Kafka's clients use, and whose prefix and section match those of an address.
-// Example: beside `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and `events.color` is
-// unknown. A setting's *location* is its prefix (`events`) and its section of the text, such as a Spring profile or a container.
-// A name is *Kafka-specific* if it has Kafka's prefix or only Kafka uses it, as with `sasl.mechanism`.
-// Any other name, such as `password`, is *generic*.
+// A user can paste an application's configuration to create a connection. That text also has the passwords and TLS switches of the
+// application's database, its mail server and so on. This module decides which of the settings are meant for Kafka, or *in scope*.
+//
+// It first finds the Kafka *addresses*, which are the settings with bootstrap servers. It then accepts each setting that has a name which
+// Kafka's clients use, and the same *location* as an address. A location is a prefix, such as `events`, and a section of the text, such as
+// a Spring profile or a container. For example, beside `events.bootstrap.servers`:
+// - `events.password` is in scope, and `mail.password` is not. Any service may have a `password`, so this name is called *generic*.
+// - `sasl.mechanism` is in scope even without the prefix, because only Kafka uses it. Such a name is called *Kafka-specific*.
+// - `events.color` is unknown.
 import type { Setting } from './connection-draft.ts'
 import { findKafkaLocations, findRegistryLocations, mentionsKafka } from './service-locations.ts'
 import { asKafkaSpecific, belongsTo, locate, type SettingLocation } from './setting-location.ts'
@@ -36,6 +38,7 @@ interface ScopeContext {
   readonly kafkaLocations: readonly SettingLocation[]
   readonly registryLocations: readonly SettingLocation[]
   readonly hasAddress: boolean
+  /** Whether the text configures Strimzi's OAuth library for Kafka clients. */
   readonly usesStrimzi: boolean
   /** The settings with generic names that are next to both a Kafka address and another host. */
   readonly ambiguousSettings: ReadonlySet<KnownSetting>
@@ -140,8 +143,8 @@ function isMeantForKafka(knownSetting: KnownSetting, context: ScopeContext): boo
   if (context.hasAddress && isHostOrPort(knownSetting)) return false
   // Kafka's tools apply every top-level property of a Java file. A setting with an implied prefix is not at the top level: for example,
   // `username` gets the prefix `sasl` from the ini section `[sasl]`.
-  const isOutsideSections = setting.section === undefined && setting.impliedPrefix === undefined
-  if (isOutsideSections && context.followsJavaRules(setting)) return true
+  const isTopLevel = setting.section === undefined && setting.impliedPrefix === undefined
+  if (isTopLevel && context.followsJavaRules(setting)) return true
   if (context.ambiguousSettings.has(knownSetting)) return false
   return isInMatchingLocation(knownSetting, context)
 }
@@ -153,10 +156,8 @@ function isInMatchingLocation(knownSetting: KnownSetting, context: ScopeContext)
   const location = isStrimziOption ? asKafkaSpecific(locate(knownSetting)) : locate(knownSetting)
   const belongsToAny = (addresses: readonly SettingLocation[]): boolean => addresses.some(address => belongsTo(location, address))
   if (knownSetting.kind !== 'registry') return belongsToAny(kafkaLocations)
-  // A registry's setting may be next to the registry's address or next to Kafka's.
-  if (belongsToAny(registryLocations)) return true
-  if (kafkaLocations.length > 0) return belongsToAny(kafkaLocations)
-  // The text has no Kafka settings to compare with. So suppose that there is an address right beside this setting.
-  const supposedAddress = location
-  return belongsTo(location, supposedAddress)
+  // In a text without any Kafka settings, there is nothing to compare with, so every setting of a schema registry is accepted.
+  if (kafkaLocations.length === 0) return true
+  // Otherwise, it must be next to the registry's address or next to Kafka's.
+  return belongsToAny(registryLocations) || belongsToAny(kafkaLocations)
 }

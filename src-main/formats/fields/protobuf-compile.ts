@@ -1,10 +1,12 @@
-// A query on Protobuf records refers to their decoded JSON, but decoding every record is slow. So the *walk* (`protobuf-walk.ts`) searches
-// the raw bytes instead. This file compiles the schema and the query into the *plans* that tell the walk what to do with each field.
-// The examples are for `message Order { int64 id = 1; string note = 2; }`. A plan says:
-// - Whether a *path* of the query, such as `id`, needs the field's value. A path that the walk cannot follow is left to the full decoder.
-// - Which search words (*needles*) the JSON may contain although the bytes don't. The needle "note" is in the name of field 2, so it is
-//   one of that field's `needlesAlwaysShown`. The needle "42" depends on the varint in field 1, so it is one of its `needlesToCheck`.
-// - How long the field's JSON can be (`textCharsMax`), because the walk must give up on a message that is too long for the full decoder.
+// A query on Protobuf records refers to their decoded JSON, but running the *full decoder* on every record is slow. So the *walk*
+// (`protobuf-walk.ts`) searches the raw bytes instead. This file compiles the schema and the query into *plans*, which tell the walk what
+// to do with each message and each field. With `message Order { int64 id = 1; string note = 2; }`, the plans answer three questions:
+//
+// 1. Which values does the query need? The query `id:42` has the *path* `id`, so the walk reads field 1. Where it cannot follow a path, as
+//    into a map, it passes that part of the bytes to the full decoder.
+// 2. Could a search word, called a *needle*, be in the JSON although it is not in the bytes? The needle "note" is the name of field 2, so
+//    it is found whenever that field is present (`needlesAlwaysShown`). The needle "42" depends on the value of field 1 (`needlesToCheck`).
+// 3. How long can the JSON be (`textCharsMax`)? The full decoder rejects a text that is too long, so the walk must not accept it either.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/parsing/proto-source.ts'
 import type { FieldType, MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
@@ -20,13 +22,13 @@ import { adjustWellKnownPlan } from './protobuf-well-known-plan.ts'
 
 /** A set of needles is a bit mask, so `|` is the union of two sets. */
 const noNeedles: NeedleMask = 0
-/** Stands for the paths at a position that no path leads to. */
+/** Passed instead of a `PathTree` for a field or message whose values the query does not need. */
 const noPath = undefined
 
 /** Plans are plain data rather than generated functions, because a schema from a registry must never become code. */
 export class ProtobufCompiler {
   readonly #needles: Needles
-  /** The needles that may start inside a JSON escape, like "note" in `\note`. */
+  /** The needles that may start inside a JSON escape. For example, a line break followed by "ote" is shown as `\note`, which has "note". */
   readonly #escapeNeedles: NeedleMask
   readonly #plans = new CompiledTypes<MessageType, MessagePlan>()
 
@@ -50,6 +52,7 @@ export class ProtobufCompiler {
   #fillMessagePlan(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
     const pathIntoFields = path !== undefined && canFollowPath(type, path) ? path : undefined
     this.#addFieldPlans(plan, type, pathIntoFields)
+    // If two fields have the same number, only the full decoder can read the message.
     plan.isSupported = areUnique(type.fields.map(it => it.number))
     // A path that cannot be followed into the fields is resolved on the whole decoded message.
     plan.wholeMessagePath = pathIntoFields === undefined ? path : undefined
@@ -57,20 +60,25 @@ export class ProtobufCompiler {
     plan.unknownFieldNeedles = this.#needles.selectPossibleInHex() | this.#needles.findIn('$fixed32 $fixed64')
     // Google's well-known types, such as Timestamp, have JSON forms of their own. No path is followed into the payload of an `Any`.
     if (isWellKnown(type)) return adjustWellKnownPlan(plan, type, this.#needles, payloadType => this.compile(payloadType, noPath))
+    // A message is skippable if the walk has nothing to do for it apart from its fields. That is not so if a path leads here, or if the
+    // default of an absent field would contain a needle.
     const hasNeedleInDefault = plan.defaults.some(it => it.needlesAlwaysShown !== noNeedles)
     plan.isSkippable = plan.isSupported && path === undefined && !hasNeedleInDefault
   }
 
   #addFieldPlans(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
     const pathsForFullDecoder: PathTree['children'] = new Map()
-    // The walk can notice for a limited number of fields whether they are absent or occur twice. The fields on a path get priority.
+    // The JSON may show a default for an absent field, and only the last value of a field that occurs twice. So the walk has to track which
+    // fields it has seen. It can do that for only a limited number of them, so the fields on a path come first.
     const occurrences = new FieldOccurrences(plan, this.#needles)
     const isOnPath = (field: FieldType) => path?.children.has(field.name) === true
-    for (const field of [...type.fields.filter(isOnPath), ...type.fields.filter(it => !isOnPath(it))]) {
+    const fieldsByPriority = [...type.fields.filter(isOnPath), ...type.fields.filter(it => !isOnPath(it))]
+    for (const field of fieldsByPriority) {
       const fieldPath = path?.children.get(field.name)
       const fieldPlan = this.#compileField(field, fieldPath)
       if (fieldPath !== undefined && fieldPlan.needsFullDecoder) pathsForFullDecoder.set(field.name, fieldPath)
-      occurrences.track(fieldPlan, fieldPlan.needsFullDecoder ? noPath : fieldPath)
+      const pathForWalk = fieldPlan.needsFullDecoder ? noPath : fieldPath
+      occurrences.track(fieldPlan, pathForWalk)
       // The JSON shows a plain proto3 field even if it is absent from the bytes, with an implied default such as 0.
       const isAlwaysShown = field.implied !== undefined
       if (isAlwaysShown) {
@@ -90,8 +98,9 @@ export class ProtobufCompiler {
     const isMap = keyType !== undefined
     const selectsSomeElements = path !== undefined && field.isRepeated && !selectsEveryElement(path)
     plan.needsFullDecoder = (path !== undefined && isMap) || selectsSomeElements
+    // The walk meets the elements of a repeated field one by one. So each gets the part of the path after the "every element" step.
     const elementPath = field.isRepeated ? path?.children.get(everyElement) : path
-    const valuePath = plan.needsFullDecoder ? undefined : elementPath
+    const valuePath = plan.needsFullDecoder ? noPath : elementPath
     plan.needlesAlwaysShown = this.#needles.findInName(field.name)
     plan.textCharsMax = estimateTextChars(field)
     if (isMap) plan.message = this.#compileMapEntry(field, keyType)

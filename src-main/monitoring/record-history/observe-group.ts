@@ -1,8 +1,8 @@
 // Part of the record history, which explains what happened to one record. This file summarizes what one group did with that record, based
 // on the requests that the brokers have observed. Example: "it was sent the record twice, because a member crashed before it committed".
-// A *response* is a Fetch response whose offsets included the record. Its `fetcher` is the connection on which it was sent. Fetch requests
-// name no group, so a response has to be *attributed* to one. An attributed response is called a *delivery*.
-// The record's `status` says what has become of it in the log (`outcome`), and whether the brokers have observed every request for it.
+//
+// The brokers only know that they have sent a Fetch *response* whose offsets included the record, and on which connection (`fetcher`).
+// A Fetch request names no group, so other evidence has to tie a response to this group. Such a response is called a *delivery*.
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { isPast } from './commit-series.ts'
@@ -26,7 +26,7 @@ import {
 export interface GroupObservation extends GroupFetchPosition {
   /** The lower and upper bound of how often the application got the record. */
   readonly deliveries: DeliveryCount
-  /** The number of responses that took the record to the group, even if their arrival is not confirmed. */
+  /** How often the record was sent to the application. Unlike `deliveries.atLeast`, this includes responses that may not have arrived. */
   readonly fetchCount: number
   /** True if the application may also have got the record from a response that `fetchCount` does not include. */
   readonly mayHaveMoreDeliveries: boolean
@@ -54,6 +54,7 @@ export interface GroupObservation extends GroupFetchPosition {
 
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { status, offset, traffic } = record
+  // Sorts the responses into those that went to this group, and those that only may have.
   const attribution = attributeDeliveries(record, state)
   // If the record was lost in a truncation, another record has reused its offset. The commits refer to that one, so they are ignored.
   const isLost = status.outcome === 'lost'
@@ -62,23 +63,28 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
   // These commits moved the group's committed offset past the record.
   const passingCommits = listPassingCommits(record, commitSeries)
 
+  // Each of these lists is a subset of the one before it:
+  // - `possiblySent`: the responses that have gone to this group, or may have.
+  // - `possiblyReceived`: without those in which the client library has dropped the record, because it was aborted.
+  // - `fetched`: the group's deliveries that have reached the application, provided that the response arrived.
+  // - `certainlyReceived`: those that are known to have arrived.
   const graded = gradeResponses(record, attribution, passingCommits)
-  // The lists go from the least to the most certain. `fetched` has the deliveries that reached the application, provided they arrived.
   const { possiblySent, possiblyReceived, fetched, certainlyReceived } = graded
-  // If the brokers have missed requests, there is no upper bound.
-  const deliveries = { atLeast: certainlyReceived.length, atMost: status.isFullyObserved ? possiblyReceived.length : null }
+  // If the brokers have missed requests for the record, there is no upper bound.
+  const deliveryCount = { atLeast: certainlyReceived.length, atMost: status.isFullyObserved ? possiblyReceived.length : null }
 
-  const groupTraffic = { commitSeries, passingCommits, responses: possiblySent, isUndelivered: deliveries.atMost === 0 }
+  const groupTraffic = { commitSeries, passingCommits, responses: possiblySent, isUndelivered: deliveryCount.atMost === 0 }
+  // This has `wasReset` and `passedAfterMs`, and the events about the committed offset.
   const offsetChanges = describeOffsetChanges(record, state, groupTraffic)
-  const position = findFetchPosition(record, state.group, commitSeries, { mayBeDelivered: possiblyReceived.length > 0 })
+  const fetchPosition = findFetchPosition(record, state.group, commitSeries, { mayBeDelivered: possiblyReceived.length > 0 })
   const interruptions = isLost ? [] : listInterruptions(record, state, fetched)
   const isCommittedPastRecord = isPast(state.committedOffset, offset)
   // The receiver, and its stop after the commit, are only mentioned if the record was fetched exactly once.
   const onlyDelivery = fetched.length === 1 ? fetched[0] : undefined
   return {
     ...offsetChanges,
-    ...position,
-    deliveries,
+    ...fetchPosition,
+    deliveries: deliveryCount,
     fetchCount: fetched.length,
     mayHaveMoreDeliveries: countPossibleDeliveries(graded) > fetched.length,
     receivingMemberName: onlyDelivery && nameReceivingMember(record, onlyDelivery),
@@ -91,7 +97,7 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
       ...describeGradedResponses(record, graded),
       ...limitEvents(interruptions.flatMap(describeInterruption)),
       ...offsetChanges.events,
-      ...describeLateStart(position),
+      ...describeLateStart(fetchPosition),
     ],
     isReadCommitted: possiblySent.length > 0 && possiblySent.every(it => it.fetcher.isReadCommitted),
     isFiltered: wasAlwaysDropped(record, graded, isCommittedPastRecord),

@@ -1,6 +1,7 @@
-// The last step in checking that the records of a first topic have arrived in a second one, such as a mirror: it turns the counts into
-// a result with notes. Records are matched by their "link", which is the key or a chosen field. An `extra` record is only in the second
-// topic. A record is `paired` if its counterpart is certain, and `inFlight` if it may still arrive.
+// The last step in checking that the records of a first topic have arrived in a second one, such as a mirror. It turns the counts into a
+// result (`equal`, `different` or `incomplete`), and adds notes that help to interpret them.
+// Example: the first topic has the keys A, B, C and D, and the second has A, A, C and X. Then A is `duplicated`, B is `missing`, D may
+// still arrive (`inFlight`), and X is `extra`. Only C has exactly one counterpart, so only C is `paired`, and checked for order and delay.
 import { formatCount, formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { Comparison } from '../../contract/views/comparison.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
@@ -24,23 +25,51 @@ type Figures = Omit<Comparison, 'state' | 'delay' | 'notes'>
 const notableAgeMs = 60_000
 
 /** Decides the state, which is `equal` only if every selected record was checked, and explains the figures. */
-export function concludeComparison(
-  counted: Figures,
-  { delays, hints, comparesContent, ranges, inFlightAgeMs }: Observations,
-): Comparison {
+export function concludeComparison(counted: Figures, observations: Observations): Comparison {
+  const { delays, comparesContent, ranges } = observations
+  // Extra records are doubtful if they may be copies of deleted ones. They are then left out of the result, and only get a note.
   const doubtfulExtraCount = mayExtraStemFromDeleted(ranges.first, delays) ? (counted.counts.extra ?? 0) : 0
   const figures = doubtfulExtraCount > 0 ? omitExtra(counted) : counted
-  const { first, counts, paired } = figures
-  const hasExtraContent = comparesContent && (counts.extra ?? 0) > 0
-  const hasDoubtfulContent = comparesContent && doubtfulExtraCount > 0
-  const isDifferent = counts.missing > 0 || counts.duplicated > 0 || counts.outOfOrder > 0 || hasExtraContent
-  const isIncomplete = first.records === 0 || hasUncheckedRecords(figures) || hasDoubtfulContent
+  // A mirror copies the timestamps of the records, so their differences say nothing about the delay.
   const keepsTimestamps = areMostlyZero(delays)
   const delay = delays.length === 0 || keepsTimestamps ? null : summarizeDelays(delays)
+  return {
+    state: decideState(figures, comparesContent, doubtfulExtraCount),
+    ...figures,
+    delay,
+    notes: listNotes(figures, observations, { doubtfulExtraCount, keepsTimestamps, delay }),
+  }
+}
+
+/** A proven difference decides the state, even if other records could not be checked. */
+function decideState(figures: Figures, comparesContent: boolean, doubtfulExtraCount: number): Comparison['state'] {
+  const { first, counts } = figures
+  if (counts.missing > 0 || counts.duplicated > 0 || counts.outOfOrder > 0) return 'different'
+  if (hasExtraContent(figures, comparesContent)) return 'different'
+  if (first.records === 0 || hasUncheckedRecords(figures)) return 'incomplete'
+  // Where an extra record would be a difference, a doubtful one leaves the result open.
+  return comparesContent && doubtfulExtraCount > 0 ? 'incomplete' : 'equal'
+}
+
+const hasExtraContent = ({ counts }: Figures, comparesContent: boolean): boolean => comparesContent && (counts.extra ?? 0) > 0
+
+interface Conclusions extends Pick<Comparison, 'delay'> {
+  readonly doubtfulExtraCount: number
+  readonly keepsTimestamps: boolean
+}
+
+function listNotes(
+  figures: Figures,
+  { hints, comparesContent, ranges, inFlightAgeMs }: Observations,
+  { doubtfulExtraCount, keepsTimestamps, delay }: Conclusions,
+): string[] {
+  const { first, counts, paired } = figures
+  // If a record's content was changed on the way, the original seems to be absent, and the changed record seems to be extra.
+  const mayHaveChangedContent = hasExtraContent(figures, comparesContent) && counts.missing + counts.inFlight > 0
   const notes = [
     first.records === 0 && `No records of ${first.topic} were selected, so nothing was compared.`,
-    describeTruncation('first', ranges.first),
-    describeTruncation('second', ranges.second),
+    describeDeletedRecords('first', ranges.first),
+    describeDeletedRecords('second', ranges.second),
     doubtfulExtraCount > 0 &&
       `The second topic has ${plural(doubtfulExtraCount, 'record')} whose source may be among the deleted ones.`,
     keepsTimestamps && 'The delay is unknown: the records keep their timestamps, as in a mirror.',
@@ -51,17 +80,10 @@ export function concludeComparison(
     inFlightAgeMs > notableAgeMs &&
       `The oldest listed record that is possibly in flight is ${formatDuration(inFlightAgeMs)} old.`,
     counts.unverified > 0 && 'Deleted, compacted, unreadable or unselected records may explain what is not verifiable.',
-    hasExtraContent &&
-      counts.missing + counts.inFlight > 0 &&
-      'A record whose content has changed is listed once for each topic.',
+    mayHaveChangedContent && 'A record whose content has changed is listed once for each topic.',
     ...hints,
   ]
-  return {
-    state: isDifferent ? 'different' : isIncomplete ? 'incomplete' : 'equal',
-    ...figures,
-    delay,
-    notes: notes.filter(note => note !== false),
-  }
+  return notes.filter(note => note !== false)
 }
 
 /**
@@ -71,12 +93,14 @@ export function concludeComparison(
 function mayExtraStemFromDeleted(firstRanges: readonly OffsetRange[], sortedDelays: Float64Array): boolean {
   const longestDelayMs = sortedDelays.at(-1)
   const mayHaveLongDelay = longestDelayMs === undefined || longestDelayMs > deletionMarginMs
-  return mayHaveLongDelay && firstRanges.some(isTruncated)
+  return mayHaveLongDelay && firstRanges.some(hasDeletedRecords)
 }
 
 function hasUncheckedRecords({ first, second, counts }: Figures): boolean {
   const hasUnreadParts = first.coverage.gaps.length > 0 || second.coverage.gaps.length > 0
-  return counts.inFlight > 0 || counts.unverified > 0 || first.withoutLink > 0 || hasUnreadParts
+  // These records lack the key or field by which the topics are matched.
+  const hasUnmatchableRecords = first.withoutLink > 0
+  return counts.inFlight > 0 || counts.unverified > 0 || hasUnmatchableRecords || hasUnreadParts
 }
 
 /** Whether more than half of the delays are 0. In a sorted list, the zeros are adjacent. */
@@ -99,7 +123,7 @@ function summarizeDelays(sortedDelays: Float64Array): NonNullable<Comparison['de
 }
 
 /** Whether the oldest records of the partition have been deleted. */
-const isTruncated = ({ fromOffset }: OffsetRange): boolean => fromOffset > 0
+const hasDeletedRecords = ({ fromOffset }: OffsetRange): boolean => fromOffset > 0
 
 const omitExtra = (figures: Figures): Figures => ({
   ...figures,
@@ -107,8 +131,8 @@ const omitExtra = (figures: Figures): Figures => ({
   records: figures.records.filter(({ kind }) => kind !== 'extra'),
 })
 
-function describeTruncation(which: 'first' | 'second', ranges: readonly OffsetRange[]): string | false {
-  const [range, ...others] = ranges.filter(isTruncated)
+function describeDeletedRecords(which: 'first' | 'second', ranges: readonly OffsetRange[]): string | false {
+  const [range, ...others] = ranges.filter(hasDeletedRecords)
   if (range === undefined) return false
   const more = others.length === 0 ? '' : `, and ${plural(others.length, 'other partition')} after offset 0`
   const start = `partition ${range.partition} starts at offset ${formatCount(range.fromOffset)}${more}`

@@ -1,7 +1,10 @@
 // A "tail" is the live view of a topic: it follows the end of every partition, and streams the new records that match a filter.
 // A background task fetches the records and adds the matches to a shared state. Every 100 ms, `tail` takes them out and yields one item.
-// Example: 5,000 records arrive in one interval, and the limit is 100 → an item with 100 rows, `seen: 5000` and a note on the rest.
-// Such a note is a `Gap`, and an item's `coverage` collects all gaps. A `Cut` is a list of offsets, one for each partition.
+// There are three kinds of items:
+// - `ready` lists the partitions and the offset from which each is followed. It comes first, and again when the topic gets more partitions.
+// - `rows` has the new matches. If 5,000 arrive in one interval and the limit is 100, it has 100 rows and `seen: 5000`. Its `coverage`
+//   lists the *gaps*, which tell the user what is not shown and why.
+// - `failure` reports an error after which the tail keeps trying.
 import { setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -29,7 +32,7 @@ export interface TailContext {
   readonly request: TailRequest
   readonly signal: AbortSignal
   readonly decoding: Decoding
-  /** For each partition, the offset at which an earlier tail stopped, or null to start with new records. */
+  /** One offset for each partition, at which an earlier tail stopped. Null starts with new records. */
   readonly from?: Cut | null
 }
 
@@ -45,11 +48,11 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
   const search = createSearch({ ...request, ...unlimitedTimeRange }, context, partsToDecode)
   const columns = rowColumns(request, decoding)
   const reader = new TopicReader(client, request)
-  const { partitions, startOffsets, latePartitions } = await resolveTailStart(reader, context)
-  // The background task removes a partition from this set once it has found its start offset.
-  const unstartedPartitions = new Set(latePartitions)
+  const { partitions, startOffsets, unreadableAtStart } = await resolveTailStart(reader, context)
+  // The partitions that are still waiting for their start offset. The background task removes each one once it has found that offset.
+  const unstartedPartitions = new Set(unreadableAtStart)
   yield { kind: 'ready', partitions, from: startOffsets }
-  let previous: TailPosition = { partitions, next: startOffsets }
+  let previousPosition: TailPosition = { partitions, next: startOffsets }
   const rowsPerItemMax = Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000))
   const state = newTailState(partitions, startOffsets, rowsPerItemMax)
   const followsNewPartitions = request.partitions === null
@@ -64,20 +67,23 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
       const failure = state.takeFailure()
       if (failure !== undefined) yield failure
       const snapshot = state.take()
-      if (snapshot.partitions.length > previous.partitions.length) yield announceNewPartitions(snapshot, previous)
-      previous = snapshot
+      const hasNewPartitions = snapshot.partitions.length > previousPosition.partitions.length
+      if (hasNewPartitions) yield announceNewPartitions(snapshot, previousPosition)
+      previousPosition = snapshot
 
       // `seen` counts all new matches, of which only the newest are `shown`. `settled` has earlier rows whose transaction has now ended.
       // `heldBytes` is the memory that the shown records occupy.
       const { shown, settled, seen, seenTotal, next, heldBytes } = snapshot
       notShownCount += seen - shown.length
-      const startedLate = latePartitions.filter(partition => !unstartedPartitions.has(partition))
+      const startedLate = unreadableAtStart.filter(partition => !unstartedPartitions.has(partition))
       const coverage = reader.coverage(search.gaps(), describeLimits(notShownCount, startedLate))
       const hints = explainSoFar(search)
       const notices = formatNotices(coverage, hints)
+      // An item without rows is still sent if a warning or a hint has changed.
       const hasNews = seen > 0 || settled.length > 0 || notices !== sentNotices
       if (hasNews) {
         sentNotices = notices
+        // The topic's usual formats must be known, so that a record in another format can be recognized as a poison record.
         if (shown.length > 0) await decoding.loadUsualFormats()
         const rows = shown.map(({ partition, record }) => recordRow(partition, record, decoding, columns)).sort(byTime)
         yield { kind: 'rows', rows, seen, seenTotal, next, heldBytes, settled, coverage, ...hints }
@@ -93,8 +99,8 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
 interface TailStart {
   readonly partitions: number[]
   readonly startOffsets: Cut
-  /** These have no known end offset yet, so they start wherever their log ends when the leader responds. */
-  readonly latePartitions: readonly number[]
+  /** The end offsets of these partitions could not be listed. Each starts wherever its log ends once its leader responds. */
+  readonly unreadableAtStart: readonly number[]
 }
 
 async function resolveTailStart(reader: TopicReader, { request, signal, from = null }: TailContext): Promise<TailStart> {
@@ -104,9 +110,9 @@ async function resolveTailStart(reader: TopicReader, { request, signal, from = n
   for (const partition of partitions) reader.ignoreFailedLookup(partition)
   // The anchor has the offset at which reading starts in each partition. For `newest`, that is the end offset.
   const endOffsets = start.anchor
-  if (from === null) return { partitions, startOffsets: endOffsets, latePartitions: [...start.unreadable.keys()] }
+  if (from === null) return { partitions, startOffsets: endOffsets, unreadableAtStart: [...start.unreadable.keys()] }
   // Partitions that were added since the earlier tail stopped are read from their beginning.
-  return { partitions, startOffsets: partitions.map((_, index) => from[index] ?? 0), latePartitions: [] }
+  return { partitions, startOffsets: partitions.map((_, index) => from[index] ?? 0), unreadableAtStart: [] }
 }
 
 /** The partitions that are followed, and the next offset of each. */
@@ -129,7 +135,7 @@ const formatNotices = (coverage: Coverage, { explanation }: Explained): string =
 const byTime = (a: RecordRow, b: RecordRow): number =>
   a.timestampMs - b.timestampMs || a.partition - b.partition || a.offset - b.offset
 
-/** The partitions in `startedLate` became readable only after the tail had started. */
+/** Returns the gaps that the tail itself causes. The partitions in `startedLate` became readable only after it had started. */
 function describeLimits(notShownCount: number, startedLate: readonly number[]): Gap[] {
   const tooFastText = `${plural(notShownCount, 'record')} arrived too fast to be shown`
   const lateText = `records that arrived in ${formatPartitions(startedLate)} before the leader responded are not shown`

@@ -1,8 +1,8 @@
 // Kafka's broker properties that this broker cannot honor, mostly because they name Java classes. Each accepts only its default and its
 // `supported` values. Any other value is rejected with the message in `unsupported`.
-// `readOnly`, `open`, `perBroker` and `perListener` take a property's type and default. They define it as read-only, or as dynamic for the
-// cluster, for one broker or for one listener.
-import { readOnly, open, perBroker, perListener, type BrokerConfigEntry, type BrokerConfigs } from './entry.ts'
+// Each property is defined by its type and its default, with a function that says how it can be changed at runtime: not at all
+// (`readOnly`), for the whole cluster (`clusterWide`), for one broker (`perBroker`) or for one listener (`perListener`).
+import { readOnly, open as clusterWide, perBroker, perListener, type BrokerConfigEntry, type BrokerConfigs } from './entry.ts'
 
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
@@ -10,15 +10,16 @@ const markUnsupported = (entry: BrokerConfigEntry, unsupported: string): BrokerC
 
 const qualifyClassNames = (...names: readonly string[]): string[] => names.map(name => `org.apache.kafka.common.security.${name}`)
 
-/** Kafka 3 had these handlers in the package `oauthbearer.secured`. */
-const signatureHandlers = qualifyClassNames(
+/** The callback handler that verifies the signature of an OAuth token. The second name is the one that it had in Kafka 3. */
+const validatorCallbackHandlers = qualifyClassNames(
   'oauthbearer.OAuthBearerValidatorCallbackHandler',
   'oauthbearer.secured.OAuthBearerValidatorCallbackHandler',
 )
-const brokerValidator = qualifyClassNames('oauthbearer.BrokerJwtValidator')
+/** The class that does the same as a value of `sasl.oauthbearer.jwt.validator.class`. */
+const jwtValidators = qualifyClassNames('oauthbearer.BrokerJwtValidator')
 
-/** Kafka's classes that accept only signed tokens. */
-export const signatureValidators: readonly string[] = [...signatureHandlers, ...brokerValidator]
+/** Kafka's classes that accept only signed OAuth tokens. A broker that is configured with one of them requires signatures too. */
+export const signatureValidators: readonly string[] = [...validatorCallbackHandlers, ...jwtValidators]
 
 /** Kafka's classes that request tokens from an identity provider. Only inter-broker authentication with tokens needs them. */
 export const tokenRequesters: readonly string[] = qualifyClassNames(
@@ -43,7 +44,7 @@ const securityPlugIns: BrokerConfigs = {
     readOnly('class', null),
     'use sasl.oauthbearer.jwks.endpoint.url for tokens, and sasl.jaas.config or SCRAM for passwords',
     [
-      ...signatureHandlers,
+      ...validatorCallbackHandlers,
       ...qualifyClassNames(
         'oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler',
         'plain.internals.PlainServerCallbackHandler',
@@ -54,7 +55,7 @@ const securityPlugIns: BrokerConfigs = {
   'sasl.oauthbearer.jwt.validator.class': restrictJavaClass(
     readOnly('class', 'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator'),
     'tokens are checked with the keys at sasl.oauthbearer.jwks.endpoint.url',
-    brokerValidator,
+    jwtValidators,
   ),
   'sasl.oauthbearer.jwt.retriever.class': restrictJavaClass(
     readOnly('class', 'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever'),
@@ -125,7 +126,7 @@ export const restrictedConfigs: BrokerConfigs = {
     'a class in Java cannot run here; leave it out, and quotas are those of kafka-configs',
   ),
   'config.providers': markUnsupported(
-    open('list', ''),
+    clusterWide('list', ''),
     'values are taken as they are written here; write them out in place of ${…}',
   ),
   'remote.log.storage.system.enable': markUnsupported(

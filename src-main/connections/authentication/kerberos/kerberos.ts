@@ -1,5 +1,8 @@
 // Creates the security context with which a client authenticates to a broker over SASL/GSSAPI. Windows uses the user's logon session.
 // Other systems use a ticket cache: either the user's own, or a private one that is filled by logging in with a keytab.
+// A *login* obtains the user's ticket-granting ticket. With that, the KDC issues a *service ticket* for each broker.
+// There are two nested fallbacks: from the broker's advertised name to its canonical name, and for each name, optionally from the user's
+// ticket cache to the keytab.
 import { accessSync, constants, existsSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -21,7 +24,7 @@ interface Login {
   /** Requests take turns, because kinit replaces the cache and each request to the KDC occupies a thread of Node's pool. */
   queue: Promise<unknown>
   /** The last failure that applies to every broker. Requests that were queued when it occurred fail with it, without trying again. */
-  failure?: Error
+  sharedFailure?: Error
   /** The name of the private ticket cache for the keytab. */
   keytabCache?: string
   /** When to log in with the keytab again. 0 means at the next request. */
@@ -31,28 +34,41 @@ const logins = new Map<string, Login>()
 
 /** Obtains a ticket for the broker. Rejects with AuthenticationFailed if trying again could lock the account. */
 export async function createKerberosContext(settings: KerberosSettings, host: string): Promise<SecurityContext> {
-  const { serviceName, principal, keytab, ticketCache, configFile } = settings
-  const key = JSON.stringify([principal, keytab, ticketCache, configFile])
-  const login = logins.get(key) ?? { queue: Promise.resolve(), renewAtMs: 0 }
-  logins.set(key, login)
-  const failureBefore = login.failure
-  const turn = login.queue.then(async () => {
-    // A request ahead of this one in the queue has just failed.
-    if (login.failure !== undefined && login.failure !== failureBefore) throw login.failure
+  const login = getOrCreateLogin(settings)
+  const failureWhenQueued = login.sharedFailure
+  const request = login.queue.then(async () => {
+    // A failure from before this request was queued is ignored, because its cause may have been fixed since.
+    const { sharedFailure } = login
+    const hasFailedWhileQueued = sharedFailure !== undefined && sharedFailure !== failureWhenQueued
+    if (hasFailedWhileQueued) throw sharedFailure
     try {
       return await createContextWithAliasFallback(settings, host, login)
     } catch (error) {
       if (!(error instanceof KerberosError)) throw error
-      const message = describeKerberosError(error, { service: `${serviceName}/${host}`, principal, keytab, isWindows })
-      const ErrorClass = error.problem === 'keytab-rejected' ? AuthenticationFailed : Error
-      const failure = new ErrorClass(message, { cause: error })
-      if (error.problem === 'keytab-rejected' || error.problem === 'kdc-unreachable') login.failure = failure
+      const failure = toExplainedError(error, settings, host)
+      if (affectsEveryBroker(error)) login.sharedFailure = failure
       throw failure
     }
   })
-  login.queue = turn.catch(() => undefined)
-  return await turn
+  login.queue = request.catch(() => undefined)
+  return await request
 }
+
+function getOrCreateLogin({ principal, keytab, ticketCache, configFile }: KerberosSettings): Login {
+  const key = JSON.stringify([principal, keytab, ticketCache, configFile])
+  const login = logins.get(key) ?? { queue: Promise.resolve(), renewAtMs: 0 }
+  logins.set(key, login)
+  return login
+}
+
+/** Wraps the error in one with advice for the user. A rejected keytab becomes AuthenticationFailed, which means "do not retry". */
+function toExplainedError(error: KerberosError, { serviceName, principal, keytab }: KerberosSettings, host: string): Error {
+  const message = describeKerberosError(error, { service: `${serviceName}/${host}`, principal, keytab, isWindows })
+  const ErrorClass = error.problem === 'keytab-rejected' ? AuthenticationFailed : Error
+  return new ErrorClass(message, { cause: error })
+}
+
+const affectsEveryBroker = ({ problem }: KerberosError): boolean => problem === 'keytab-rejected' || problem === 'kdc-unreachable'
 
 /**
  * Tries the advertised host name first, because it usually has its own service principal. If the KDC does not know that name and
@@ -73,9 +89,11 @@ async function createContextWithAliasFallback(settings: KerberosSettings, host: 
 /** With `prefersTicketCache`, tries the user's ticket cache first, and falls back to the keytab. */
 async function createFromCacheOrKeytab(settings: KerberosSettings, host: string, login: Login): Promise<SecurityContext> {
   const { keytab, prefersTicketCache } = settings
-  if (keytab === null || prefersTicketCache !== true) return await createUnixContext(settings, host, login)
+  const triesBoth = keytab !== null && prefersTicketCache === true
+  if (!triesBoth) return await createUnixContext(settings, host, login)
   try {
-    return await createUnixContext({ ...settings, keytab: null }, host, login)
+    const settingsWithoutKeytab = { ...settings, keytab: null }
+    return await createUnixContext(settingsWithoutKeytab, host, login)
   } catch (error) {
     // The keytab cannot help if its file is missing or the KDC is unreachable, so the cache's error is reported.
     if (!existsSync(resolvePath(keytab)) || hasProblem(error, 'kdc-unreachable')) throw error
@@ -93,33 +111,38 @@ async function createWindowsContext({ serviceName, ...others }: KerberosSettings
   return await createSspiContext(`${serviceName}/${host}`)
 }
 
+/** Uses the keytab if the settings have one, and otherwise the ticket that the user has obtained with kinit. */
 async function createUnixContext(settings: KerberosSettings, host: string, login: Login): Promise<SecurityContext> {
   const { acquireCredential, createGssContext } = await loadBinding(import('./gss-api.ts'))
   const { serviceName, principal, keytab } = settings
   const configFile = settings.configFile === null ? null : resolveReadablePath(settings.configFile, 'the Kerberos configuration')
   const cache = chooseCache(settings, login)
-  if (keytab !== null && Date.now() >= login.renewAtMs) {
+  const isLoginDue = keytab !== null && Date.now() >= login.renewAtMs
+  if (isLoginDue) {
     if (principal === null) throw new Error('a keytab needs a principal: add it to the Kerberos settings')
     await loginWithKeytab(resolveReadablePath(keytab, 'the keytab'), principal, { cache, configFile })
+    // A credential is a handle on the ticket in a cache. This one is only needed to read the new ticket's lifetime.
     const { lifetimeSeconds, release } = acquireCredential(cache)
     release()
     login.renewAtMs = Date.now() + renewWindowFactor * lifetimeSeconds * 1_000
   }
   try {
-    // Only Kerberos' command-line programs are given a custom krb5.conf, so in that case they fetch the broker's ticket.
-    const ticket = configFile === null ? undefined : await fetchServiceTicket(serviceName, host, { cache, configFile })
-    const credential = acquireCredential(ticket?.cache ?? cache)
+    // `createGssContext` normally has the GSSAPI library fetch the service ticket. But the library takes its krb5.conf from the environment
+    // of the whole process. So with a custom krb5.conf, a command-line program puts the service ticket into the cache first.
+    const serviceTicket = configFile === null ? undefined : await fetchServiceTicket(serviceName, host, { cache, configFile })
+    const credential = acquireCredential(serviceTicket?.cache ?? cache)
+    // Only the user's own cache is checked. The private one has been filled and renewed above.
     const problem = keytab === null ? findCacheProblem(credential, principal) : undefined
     if (problem !== undefined) {
       credential.release()
       throw problem
     }
-    return await createGssContext(
-      credential,
-      ticket === undefined
-        ? { type: 'host-based', text: `${serviceName}@${host}` }
-        : { type: 'principal', text: ticket.principal },
-    )
+    // To find a ticket that is already in the cache, the library gets the principal under which it is stored.
+    const brokerName =
+      serviceTicket === undefined
+        ? ({ type: 'host-based', text: `${serviceName}@${host}` } as const)
+        : ({ type: 'principal', text: serviceTicket.principal } as const)
+    return await createGssContext(credential, brokerName)
   } catch (error) {
     // Log in again next time, because the cache may have been deleted, or the clock may have jumped.
     login.renewAtMs = 0

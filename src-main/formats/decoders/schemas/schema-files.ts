@@ -17,33 +17,43 @@ export interface AvroFileSchema {
   readonly otherwise?: AvroType
 }
 
-/** Reads all files together, because they may use each other's types, in any order. */
+/**
+ * Reads all files together, because they may use each other's types, in any order. A file fails as long as a type that it uses is unknown.
+ * So the failed files are tried again in rounds, until a round reads none of them. Those that remain are reported as invalid.
+ */
 export function readAvroFiles(files: readonly ParsedFile[], reportProblem: ReportProblem): AvroFileSchema[] {
-  const names: AvroNames = new Map()
-  const found: AvroFileSchema[] = []
-  let waiting = files
-  // Files that use types of other files are tried again after those have been read.
+  const sharedTypes: AvroNames = new Map()
+  const schemas: AvroFileSchema[] = []
+  let unreadFiles = files
   for (;;) {
-    const failed: { readonly entry: ParsedFile; readonly error: unknown }[] = []
-    for (const entry of waiting) {
-      // Parsing adds the file's types to the map that it is given. It gets a copy, so that a failed attempt leaves nothing behind.
-      const namesWithFile = new Map(names)
+    const failures: { readonly parsedFile: ParsedFile; readonly error: unknown }[] = []
+    for (const parsedFile of unreadFiles) {
       try {
-        const schemas = parseAvroFile(entry, namesWithFile)
-        found.push(...schemas)
-        // A type with a file of its own takes precedence over the same type inside another one.
-        for (const [name, type] of namesWithFile) if (!names.has(name)) names.set(name, type)
-        for (const { type } of schemas) if ('name' in type) names.set(type.name, type)
+        schemas.push(...readAndShareTypes(parsedFile, sharedTypes))
       } catch (error) {
-        failed.push({ entry, error })
+        failures.push({ parsedFile, error })
       }
     }
-    if (failed.length === waiting.length || failed.length === 0) {
-      for (const { entry, error } of failed) reportProblem(entry.file.path, error)
-      return found
+    if (failures.length === 0) return schemas
+    const hasMadeProgress = failures.length < unreadFiles.length
+    if (!hasMadeProgress) {
+      for (const { parsedFile, error } of failures) reportProblem(parsedFile.file.path, error)
+      return schemas
     }
-    waiting = failed.map(({ entry }) => entry)
+    unreadFiles = failures.map(({ parsedFile }) => parsedFile)
   }
+}
+
+/** Returns a file's schemas, and adds the types that it defines to `sharedTypes`, for the other files to use. Throws DecodeError. */
+function readAndShareTypes(parsedFile: ParsedFile, sharedTypes: AvroNames): AvroFileSchema[] {
+  // Parsing adds the file's types to the map that it is given. It gets a copy, so that a failed attempt leaves nothing behind.
+  const typesAfterParsing = new Map(sharedTypes)
+  const schemas = parseAvroFile(parsedFile, typesAfterParsing)
+  // Several files may define the same name. For example, `Address.avsc` defines `Address`, and `Order.avsc` repeats it inside a field.
+  // A nested definition never replaces an earlier one, but a definition at the top level of a file always does.
+  for (const [name, type] of typesAfterParsing) if (!sharedTypes.has(name)) sharedTypes.set(name, type)
+  for (const { type: topLevelType } of schemas) if ('name' in topLevelType) sharedTypes.set(topLevelType.name, topLevelType)
+  return schemas
 }
 
 /** Parses one Avro file, and adds its named types to `names`. Throws DecodeError. */
@@ -134,7 +144,8 @@ function classifyFile(file: SchemaFile): Classified {
   const value = parseSchemaJson(file.text)
   const response = asRegistryResponse(value)
   if (response === undefined) {
-    return /\.json$/i.test(file.path) && !isAvro(value) ? { language: 'json', file } : { language: 'avro', file, value }
+    const isJsonSchema = /\.json$/i.test(file.path) && !isAvro(value)
+    return isJsonSchema ? { language: 'json', file } : { language: 'avro', file, value }
   }
   const extractedFile = {
     path: file.path,
@@ -143,6 +154,7 @@ function classifyFile(file: SchemaFile): Classified {
   }
   if (response.schemaType === 'PROTOBUF') return { language: 'protobuf', file: extractedFile }
   if (response.schemaType === 'JSON') return { language: 'json', file: extractedFile }
+  // A registry omits `schemaType` for Avro.
   return { language: 'avro', file: extractedFile, value: parseSchemaJson(extractedFile.text) }
 }
 

@@ -2,12 +2,10 @@
 // names, which are kept, and which are data, which is masked. In `{"visits": {"ada": 3, "bob": 1}}`, `visits` is a field name, but `ada`
 // and `bob` are data: the keys of a map. A name that most records have is taken to be a field name, and the others are judged by form.
 //
-// Masking reads the records twice, and this code runs between the two passes. It records its decisions by updating the nodes below.
-// - The first pass, the *survey*, has built a tree with one `FieldNode` per path, such as `value.visits`, and counted what occurs there.
-// - The *members* of a node are the nodes of its properties. Map keys have no nodes of their own: all entries of a map share one node for
-//   their keys and one for their values. So when `ada` turns out to be a map key, its node is merged into `value.visits.*`.
-// - A member is *unreviewed* unless a schema, one of the user's masking rules or the user has confirmed its name. Only those are judged.
-// - `node.isMasked` says whether the values in that node get masked.
+// Masking reads the records twice, and this code runs between the two passes. The first pass, the *survey*, has built a tree with one
+// `FieldNode` per path, and has counted what occurs there. For the example, the node `value.visits` has two *members*, `ada` and `bob`.
+// When these turn out to be map keys, their nodes are merged into `value.visits.*`, which stands for all values of the map. The second
+// pass then masks according to the updated tree.
 import { convertToMapKey } from './convert-to-map-key.ts'
 import type { FieldNode } from './field-node.ts'
 import { judgeName, type JudgedObject, type NameVerdict } from './judge-name.ts'
@@ -57,6 +55,7 @@ interface NameContext {
 
 /** Decides the names of one object, and then those of the objects inside it. Updates the nodes. */
 function decideObject(node: FieldNode, outerContext: NameContext): void {
+  // Only *unreviewed* members are judged: those whose name has not been confirmed by a schema, a masking rule or the user.
   const frequentMembers = new Set(
     node.listUnreviewedMembers().filter(member => isFrequent(member.name, member.stats.occurrences, node)),
   )
@@ -81,7 +80,7 @@ function joinEvidentFieldNames(node: FieldNode, frequentMembers: ReadonlySet<Fie
   return ownName + [...requiredMembers, ...frequentMembers].map(member => member.name).join('')
 }
 
-/** Once the user has reviewed the names of a topic, a masked object keeps only the confirmed ones. */
+/** Once the user has reviewed the names of a topic, an object whose values get masked (`isMasked`) keeps only the confirmed names. */
 const needsConfirmation = (node: FieldNode): boolean => node.isMasked && node.tree.confirmedNames !== undefined
 
 /**
@@ -96,9 +95,10 @@ function keepFrequentMapKeys(node: FieldNode, { interruptedRun }: NameContext): 
   for (const [name, count] of node.mapKeyCounts) {
     // The decision of an interrupted run takes precedence. It is undefined if there is none.
     const wasKeptBefore = interruptedRun?.fields?.has(`${node.path}.${name}`)
-    const stays = wasKeptBefore ?? (!isKnownMap && isFrequent(name, count, node))
-    if (!stays) continue
+    const isFieldName = wasKeptBefore ?? (!isKnownMap && isFrequent(name, count, node))
+    if (!isFieldName) continue
     if (needsConfirmation(node)) {
+      // The name stays masked, but the reason tells the user that it can be confirmed.
       node.replacedNames.set(name, 'unconfirmed')
     } else {
       node.keptMapKeys.add(name)
@@ -130,7 +130,9 @@ function decideMembers(
     const isData = verdict.kind !== 'field name'
     // The decision of an interrupted run takes precedence, if there is one.
     const isField = interruptedRun?.fields?.has(member.path) ?? !isData
-    if (!isField || needsConfirmation(node)) convertToMapKey(node, member, isData ? 'data' : 'unconfirmed')
+    const mustBeMasked = !isField || needsConfirmation(node)
+    // The user is told why: either the name looks like data, or it looks like a field name but has not been confirmed.
+    if (mustBeMasked) convertToMapKey(node, member, isData ? 'data' : 'unconfirmed')
   }
 }
 

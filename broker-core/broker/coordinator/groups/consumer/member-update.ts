@@ -21,6 +21,7 @@ interface ClassicMemberUpdate extends MemberUpdate {
   readonly replacedMember: ConsumerMember | undefined
 }
 
+/** The state of a member that has just joined: it has epoch 0, and no partitions. */
 const joiningProgress: MemberProgress = {
   epoch: joinEpoch,
   previousEpoch: joinEpoch,
@@ -40,6 +41,7 @@ export function updateMemberFromHeartbeat(
     // A member that joins again with its old id has given up all partitions.
     if (isRejoining) draft.putProgress(memberId, joiningProgress)
   }
+  // After a takeover, this has the metadata of the replaced member. So a static member that restarts unchanged causes no new assignment.
   const storedMember = draft.group.members.get(memberId)
   const metadata = mergeMetadata(storedMember, command)
   if (storedMember === undefined || !isSameMetadata(storedMember, metadata)) draft.putMember(memberId, metadata)
@@ -67,6 +69,8 @@ export function updateMemberFromJoinGroup(
   }
   draft.putMember(memberId, metadata)
   if (storedMember === undefined) return { hasNewSubscription: true, replacedMember }
+  // The classic protocol has no regex subscriptions. A member can only have a stored regex from its time on the consumer protocol.
+  // It cannot name a server-side assignor either. Unlike in `hasSameSubscription`, losing that does not count as a change here.
   const hasNewRack = storedMember.rackId !== metadata.rackId
   const hasLostRegex = storedMember.subscribedRegex !== null
   const hasNewTopics = storedMember.subscribedTopics.join('\0') !== metadata.subscribedTopics.join('\0')
@@ -84,6 +88,7 @@ function takeOverInstanceId(draft: ConsumerDraft, memberId: string, instanceId: 
   const holder = draft.member(holderId)
   const target = draft.group.targets.get(holderId) ?? noTarget
   draft.removeMember(holderId)
+  // The new member id gets the holder's metadata, target assignment and current partitions. Only the epoch starts over.
   draft.putMember(memberId, holder)
   draft.emit({ kind: 'consumer-target', groupId, memberId, target })
   draft.putProgress(memberId, { ...joiningProgress, assigned: holder.assigned })
@@ -101,6 +106,7 @@ function mergeMetadata(storedMember: ConsumerMember | undefined, command: Consum
     subscribedTopics: [...new Set(command.subscribedTopicNames ?? storedMember?.subscribedTopics ?? [])].toSorted(),
     subscribedRegex: (command.subscribedTopicRegex ?? storedMember?.subscribedRegex) || null,
     serverAssignor: command.serverAssignor ?? storedMember?.serverAssignor ?? null,
+    // Only a member that uses the classic protocol has a session timeout and protocols of its own.
     classic: null,
   }
 }
