@@ -1,7 +1,11 @@
 // Creates and closes the app's Kafka clients. A *connection* is a configured cluster address, and is passed around as its id.
 // Each connection is *pinned* to the cluster id that it saw first. If its address later leads to another cluster, that is a *mismatch*, and
-// its clients stop until the user retries or accepts the new cluster. A cluster is *replaced* when the connection starts to lead to
-// different data: after such an acceptance, a reset, or the restore of a snapshot.
+// its clients stop until the user retries or accepts the new cluster.
+//
+// A connection's client is closed for one of two reasons, and the next request then creates a new one:
+// - The connection was edited or removed (`forget`, `remove`).
+// - Its cluster was *replaced*, so that earlier offsets and ids may no longer be valid. That happens when the local cluster is reset or
+//   restored from a snapshot (`replace`), and when the user resolves a mismatch (`accept`, `retry`). This also aborts long-running work.
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { ClientEnv } from '../../broker-core/client/client-options.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -43,20 +47,23 @@ export interface Clusters {
    * If that cluster is already the pinned one, this does the same as `retry`.
    */
   accept(connection: string, clusterId: ClusterId): Promise<void>
-  /** Lets a connection log in again after it has reached another cluster. Only the user may cause this. */
+  /** Lets a connection try again after a mismatch, with the same pin. Does nothing if there was none. Only the user may cause this. */
   retry(connection: string): Promise<void>
   /** Like `accept`, for the clusters that the user has confirmed in another process. */
   adoptAccepted(): void
   /** Closes the client of a removed connection, and forgets its cluster id. */
   remove(connection: string): Promise<void>
-  /** Closes the client of a connection. The next request creates a new one. */
+  /** Closes the client of a connection, but keeps its cluster id. The next request creates a new client. */
   forget(connection: string): Promise<void>
+  /** Closes all cached clients, without calling the `onClosed` listeners. */
   close(): Promise<void>
 }
 
 const acceptedEvent: ClusterReplaced = { cause: 'accepted', summary: 'a new cluster was accepted', started: Promise.resolve() }
+/** A retry also has the cause `accepted`, which stands for both ways to resolve a mismatch. */
 const retriedEvent: ClusterReplaced = { ...acceptedEvent, summary: 'the connection was retried after reaching another cluster' }
 
+/** Keeps the signals of `untilReplaced`. After one has been aborted, the connection gets a fresh one. */
 function createReplacementSignals() {
   const controllers = new Map<string, AbortController>()
   return {

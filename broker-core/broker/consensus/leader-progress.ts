@@ -25,19 +25,23 @@ export interface LeaderProgress {
    * Whether a majority of the voters, including the leader if it is one, has been in contact at or after `sinceMs` (monotonic).
    */
   hasMajoritySince(sinceMs: number): boolean
+  /** When the voter last fetched records (monotonic). Undefined if it has not done so in this epoch. */
   lastFetchMs(voter: ReplicaKey): number | undefined
   endOffsetOf(voter: ReplicaKey): number
   /** Whether the replica fetched everything there was at or after `sinceMs` (monotonic). */
   isCaughtUpSince(replica: ReplicaKey, sinceMs: number): boolean
-  describe(own: LeaderState): { voters: QuorumReplicaProgress[]; observers: QuorumReplicaProgress[] }
+  /** Lists the progress of all replicas, for DescribeQuorum. */
+  describe(leaderState: LeaderState): { voters: QuorumReplicaProgress[]; observers: QuorumReplicaProgress[] }
 }
 
+/** The leader's clocks and its log end offset when a fetch arrived. */
 interface FetchTime {
   readonly monotonicMs: number
   readonly wallMs: number
   readonly leaderEndOffset: number
 }
 
+/** The leader's log end offset and its clocks at present. */
 interface LeaderState {
   readonly endOffset: number
   readonly wallMs: number
@@ -62,13 +66,17 @@ const observersMax = 64
 /** An observer is forgotten after so long without a fetch. */
 const observerSilenceMs = 300_000
 
-export function leaderProgress(options: {
+interface LeaderProgressOptions {
+  /** The leader. A `ReplicaKey` is a node id together with the id of its log directory (KIP-853). */
   readonly self: ReplicaKey
   /** The present voters, which may change. */
   voters(): VoterSet
   readonly epochStartOffset: number
-}): LeaderProgress {
+}
+
+export function leaderProgress(options: LeaderProgressOptions): LeaderProgress {
   const { self, epochStartOffset } = options
+  /** The leader's own entry. Any other replica gets one with its first fetch. */
   const own = emptyEntry(self)
   let entries: Entry[] = [own]
   const findEntry = (key: ReplicaKey) => entries.find(entry => isSameReplica(entry.key, key))
@@ -79,10 +87,12 @@ export function leaderProgress(options: {
     const entriesWithId = entries.filter(entry => entry.key.id === voter.id)
     return entriesWithId.reduce<Entry | undefined>((last, entry) => (hasFetchedLater(entry, last) ? entry : last), undefined)
   }
+  /** Lists all current voters. */
   const all = (): Voter[] => [...options.voters().values()]
   const isObserver = (entry: Entry) => entry !== own && !isVoterOf(options.voters(), entry.key)
   function forgetSilentObservers(nowMs: number): void {
-    entries = entries.filter(each => !isObserver(each) || (each.lastFetchMs ?? 0) > nowMs - observerSilenceMs)
+    const silenceStartMs = nowMs - observerSilenceMs
+    entries = entries.filter(entry => !isObserver(entry) || (entry.lastFetchMs ?? 0) > silenceStartMs)
   }
   function addEntry(key: ReplicaKey, nowMs: number): Entry | undefined {
     forgetSilentObservers(nowMs)
@@ -123,10 +133,10 @@ export function leaderProgress(options: {
     describe(leaderState) {
       forgetSilentObservers(leaderState.monotonicMs)
       const describeEntry = (entry: Entry) => (entry === own ? describeLeader(self, leaderState) : describeFollower(entry))
-      return {
-        voters: all().map(voter => describeEntry(entryOfVoter(voter) ?? emptyEntry(voter))),
-        observers: entries.filter(entry => !all().some(voter => entryOfVoter(voter) === entry)).map(describeEntry),
-      }
+      const voterEntries = all().map(voter => entryOfVoter(voter) ?? emptyEntry(voter))
+      // Unlike `isObserver`, this includes a leader that is no longer a voter, and any further entries with a voter's node id.
+      const otherEntries = entries.filter(entry => !voterEntries.includes(entry))
+      return { voters: voterEntries.map(describeEntry), observers: otherEntries.map(describeEntry) }
     },
   }
 }
@@ -166,13 +176,13 @@ function applyFetch(entry: Entry, fetchOffset: number, at: FetchTime): void {
   entry.leaderEndAtLastFetch = at.leaderEndOffset
 }
 
-function describeLeader(self: ReplicaKey, own: LeaderState): QuorumReplicaProgress {
+function describeLeader(self: ReplicaKey, { endOffset, wallMs }: LeaderState): QuorumReplicaProgress {
   return {
     replicaId: self.id,
     directoryId: self.directoryId,
-    logEndOffset: own.endOffset,
-    lastFetchTimestampMs: own.wallMs,
-    lastCaughtUpTimestampMs: own.wallMs,
+    logEndOffset: endOffset,
+    lastFetchTimestampMs: wallMs,
+    lastCaughtUpTimestampMs: wallMs,
   }
 }
 

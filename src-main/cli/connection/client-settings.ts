@@ -1,5 +1,6 @@
 // Works out how a CLI command connects: its bootstrap servers, TLS and authentication. The sources are a connection saved in the app, a
 // properties file, single properties, and a JAAS file named in KAFKA_OPTS. A "login" is a JAAS login module with its credentials.
+// The properties are parsed into a `config`. Its type is `PastedConnection`, as for client settings that are pasted into the app.
 import { join } from 'node:path'
 import { type ClientOptions, parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import type { ConnectionSecurity } from '../../contract/views/app.ts'
@@ -47,22 +48,34 @@ export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Pr
   const config = await readCommandConfig(choice, io)
   const warn = (warning: string) => warnOnce(warning, io)
   const configured = mergeSecurity(saved, config)
-  const login = hasLogin(config) ? undefined : await readJaasLogin(configured, io, warn)
-  const security = withKerberosConfig(withJaasLogin(configured, login), io)
+  // The JAAS file is only a fallback for properties that have no credentials.
+  const jaasLogin = hasLogin(config) ? undefined : await readJaasLogin(configured, io, warn)
+  const security = withKerberosConfig(withJaasLogin(configured, jaasLogin), io)
 
-  // OAuth settings can run a cloud CLI or read local files. Both need the user's consent.
+  // OAuth settings can run a cloud CLI or read local files. Both need the user's consent. A saved connection counts as consent to its
+  // CLI and its files, and the JAAS file to the files that it names.
   checkCommandAllowed(security, saved?.security, io)
-  const filesWarning = await checkFilesAllowed(security, [saved?.security?.oauth, login?.security.oauth], io)
+  const trustedOauthSettings = [saved?.security?.oauth, jaasLogin?.security.oauth]
+  const filesWarning = await checkFilesAllowed(security, trustedOauthSettings, io)
   if (filesWarning !== undefined) warn(filesWarning)
 
   const bootstrap = choice.bootstrap ?? config?.bootstrap?.join(',') ?? saved?.bootstrap.join(',')
-  // The password of the local cluster must not go to another address, or replace a login that the user chose.
+  const localSasl = mayUseLocalLogin(saved, config, bootstrap) ? await localLogin(io) : undefined
+  if (localSasl !== undefined) return { bootstrap, security: { sasl: localSasl } }
+  // Passwords and other secrets come only from the JAAS file and the properties, and never from the saved connection.
+  const secrets = { ...noSecrets, ...withoutUndefined(jaasLogin?.secrets), ...withoutUndefined(config?.secrets) }
+  return { bootstrap, security: await withAwsProperties(clientSecurity(security, secrets), io, warn) }
+}
+
+/** The app's password for the local cluster must not go to another address, or replace a login that the user chose. */
+function mayUseLocalLogin(
+  saved: SavedConnection | undefined,
+  config: PastedConnection | undefined,
+  bootstrap: string | undefined,
+): boolean {
   const isLocalAddress = saved?.isLocal === true && bootstrap === saved.bootstrap.join(',')
   const hasChosenProtocol = config?.security.protocol !== undefined
-  const localSasl = isLocalAddress && !hasChosenProtocol ? await localLogin(io) : undefined
-  if (localSasl !== undefined) return { bootstrap, security: { sasl: localSasl } }
-  const secrets = { ...noSecrets, ...withoutUndefined(login?.secrets), ...withoutUndefined(config?.secrets) }
-  return { bootstrap, security: await withAwsProperties(clientSecurity(security, secrets), io, warn) }
+  return isLocalAddress && !hasChosenProtocol
 }
 
 /** Whether the properties have credentials of their own. `taken` has the names of the properties that were used. */
@@ -81,7 +94,7 @@ const noSecurity: ConnectionSecurity = {
 
 const defaultAwsChain = { credentials: 'default', profile: null, region: null } as const
 
-/** Applies the command's properties over the saved connection. `PastedConnection` is the result of parsing client settings. */
+/** Applies the command's properties over the saved connection. */
 const mergeSecurity = (saved: SavedConnection | undefined, config: PastedConnection | undefined): ConnectionSecurity => ({
   ...noSecurity,
   ...saved?.security,
@@ -128,6 +141,7 @@ type SavedConnection = Pick<ConnectionProfile, 'id' | 'name' | 'bootstrap' | 're
 /** Lists the local cluster and the connections saved in the app. An invalid settings file is skipped, and stays unchanged. */
 export function listSavedConnections(io: CommandIo): readonly SavedConnection[] {
   const folder = defaultFolder(io)
+  // `newer-settings.json` has the connections that the first release cannot read.
   const saved = ['settings.json', 'newer-settings.json'].flatMap(file =>
     readItemsFromFile(join(folder, file), io, parseSavedProfiles),
   )

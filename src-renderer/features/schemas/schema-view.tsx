@@ -9,6 +9,7 @@ export const schemaLanguage = ({ type }: Pick<SchemaVersion, 'type'>): string =>
 /** Shows a version's fields. The schema text appears next to them when one is selected, or instead if there are no fields. */
 export function FieldsView({ schema }: { readonly schema: OutlinedVersion }) {
   const [selected, setSelected] = useState<SchemaField | undefined>()
+  // The range of the selected field in the schema text.
   const marked = useMemo(
     () => (selected === undefined ? undefined : { from: selected.from, to: selected.to, isRevealed: true }),
     [selected],
@@ -34,7 +35,7 @@ interface FieldTreeProps {
 /** Shows a schema as a tree. The arrow keys move, collapse and expand. The selected field is highlighted in the text next to it. */
 function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
   const [collapsed, setCollapsed] = useState<ReadonlySet<SchemaField>>(new Set())
-  const { lines, hidden } = useMemo(() => flattenFields(fields, collapsed), [fields, collapsed])
+  const { lines, omittedCount } = useMemo(() => flattenFields(fields, collapsed), [fields, collapsed])
   const id = useId()
   const focusedIndex = Math.max(
     0,
@@ -47,17 +48,19 @@ function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
     setCollapsed(next)
   }
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    const current = lines[focusedIndex]
-    // The first ArrowDown selects the first line instead of moving past it.
-    const step = { ArrowDown: selected === undefined ? 0 : 1, ArrowUp: -1, Home: -focusedIndex, End: lines.length }[event.key]
-    if (step !== undefined) {
-      const next = Math.max(0, Math.min(lines.length - 1, focusedIndex + step))
-      const line = lines[next]
-      if (line !== undefined) onSelect(line.field)
-      event.currentTarget.children[next]?.scrollIntoView({ block: 'nearest' })
-    } else if (current !== undefined && (event.key === 'ArrowLeft' || event.key === 'ArrowRight'))
-      setFieldCollapsed(current.field, event.key === 'ArrowLeft')
-    else return
+    const focusedLine = lines[focusedIndex]
+    const targetIndex = findTargetLine(event.key, focusedIndex, lines.length, selected !== undefined)
+    const isCollapseOrExpand = event.key === 'ArrowLeft' || event.key === 'ArrowRight'
+    if (targetIndex !== undefined) {
+      const targetLine = lines[targetIndex]
+      if (targetLine !== undefined) onSelect(targetLine.field)
+      event.currentTarget.children[targetIndex]?.scrollIntoView({ block: 'nearest' })
+    } else if (isCollapseOrExpand && focusedLine !== undefined) {
+      setFieldCollapsed(focusedLine.field, event.key === 'ArrowLeft')
+    } else {
+      // Other keys keep their default action.
+      return
+    }
     event.preventDefault()
   }
   return (
@@ -86,9 +89,27 @@ function FieldTree({ fields, selected, onSelect }: FieldTreeProps) {
           <FieldCells field={field} level={level} />
         </div>
       ))}
-      {hidden > 0 && <p className="faint">{texts.fields.more(hidden)}</p>}
+      {omittedCount > 0 && <p className="faint">{texts.fields.more(omittedCount)}</p>}
     </div>
   )
+}
+
+/** Returns the index of the line that a key moves to, or undefined if the key does not move the selection. */
+function findTargetLine(key: string, focusedIndex: number, lineCount: number, hasSelection: boolean): number | undefined {
+  const lastIndex = Math.max(0, lineCount - 1)
+  switch (key) {
+    case 'ArrowDown':
+      // The first ArrowDown selects the first line instead of moving past it.
+      return hasSelection ? Math.min(lastIndex, focusedIndex + 1) : focusedIndex
+    case 'ArrowUp':
+      return Math.max(0, focusedIndex - 1)
+    case 'Home':
+      return 0
+    case 'End':
+      return lastIndex
+    default:
+      return undefined
+  }
 }
 
 function FieldCells({ field: { name, type, number, fallback: defaultValue, doc, values: enumSymbols }, level }: FieldLine) {
@@ -125,16 +146,16 @@ interface FieldLine {
 function flattenFields(
   fields: readonly SchemaField[],
   collapsed: ReadonlySet<SchemaField>,
-): { readonly lines: readonly FieldLine[]; readonly hidden: number } {
+): { readonly lines: readonly FieldLine[]; readonly omittedCount: number } {
   const lines: FieldLine[] = []
-  let hidden = 0
+  let omittedCount = 0
   const add = (list: readonly SchemaField[], level: number): void => {
     for (const field of list) {
       if (lines.length < linesMax) lines.push({ field, level })
-      else hidden += 1
+      else omittedCount += 1
       if (!collapsed.has(field)) add(field.fields, level + 1)
     }
   }
   add(fields, 1)
-  return { lines, hidden }
+  return { lines, omittedCount }
 }

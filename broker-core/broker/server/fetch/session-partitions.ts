@@ -30,8 +30,8 @@ export interface FetchEntry {
   topicName: string | undefined
   /** Responses are filled in ascending order of rank (FS-07). */
   rank: number
-  /** Set while the partition is watched: the listener lists of its replica, and the listener that was added to them. */
-  watching: { readonly lists: readonly WatchList[]; readonly changed: () => void } | undefined
+  /** Set while the partition is watched: the `WatchList`s of its replica, and the callback that was added to them. */
+  watching: { readonly lists: readonly WatchList[]; readonly onReplicaChange: () => void } | undefined
 }
 
 export const unsentEntry = (target: FetchTarget, rank = 0): FetchEntry => ({
@@ -48,12 +48,15 @@ export const unsentEntry = (target: FetchTarget, rank = 0): FetchEntry => ({
 /**
  * The partitions of one fetch session. A fetch reads only those that are "awake". An idle partition "sleeps" until its replica reports a
  * change or the client lists it in a request again, so a fetch costs the same whether the session has ten partitions or ten thousand.
- * Changes are reported through a `WatchList`, which is a list of listeners that can be joined, left and notified.
+ *
+ * A change travels through two `WatchList`s, which are lists of callbacks that `notify` calls synchronously. The replica notifies one of
+ * its lists, which the session has joined in `watch`. The session then wakes the partition and notifies its own list, `changed`, which a
+ * waiting fetch has joined.
  */
 export class SessionPartitions {
   /** Notified when the replica of a watched partition changes. A waiting fetch joins this list only. */
   readonly changed = new WatchList()
-  /** During that notification, the partition that changed. */
+  /** The partition that has changed. It is set only during that notification, so that the fetch need not check all the others. */
   changedEntry: FetchEntry | undefined
   /** Whether the client identifies topics by id rather than by name. */
   readonly #byId: boolean
@@ -103,41 +106,46 @@ export class SessionPartitions {
     if (this.#awake.delete(entry)) this.#sortedAwake = undefined
   }
 
-  /**
-   * Wakes the partition whenever one of `lists`, which belong to its replica, is notified. If no fetch is waiting at that moment, the
-   * watch ends, because the client may be gone.
-   */
+  /** Wakes the partition whenever one of `lists`, which belong to its replica, is notified. */
   watch(entry: FetchEntry, lists: readonly WatchList[]): void {
+    // Each replica has its own lists, so the first one tells whether this is still the same replica.
     const isAlreadyWatched = entry.watching?.lists[0] === lists[0]
     if (this.#isClosed || isAlreadyWatched) return
     unwatch(entry)
-    const changed = (): void => {
-      if (entry.watching === undefined) return
-      this.#wake(entry)
-      const isFetchWaiting = this.changed.size > 0
-      if (!isFetchWaiting) return unwatch(entry)
-      this.changedEntry = entry
-      this.changed.notify()
-      this.changedEntry = undefined
-    }
-    for (const list of lists) list.join(changed)
-    entry.watching = { lists, changed }
+    const onReplicaChange = (): void => this.#onReplicaChange(entry)
+    for (const list of lists) list.join(onReplicaChange)
+    entry.watching = { lists, onReplicaChange }
+  }
+
+  #onReplicaChange(entry: FetchEntry): void {
+    // A notification that is already running also calls the callbacks that have been removed in the meantime.
+    if (entry.watching === undefined) return
+    this.#wake(entry)
+    const isFetchWaiting = this.changed.size > 0
+    // The client may be gone, so the watch ends. The partition is awake now, so the next fetch reads it anyway.
+    if (!isFetchWaiting) return unwatch(entry)
+    this.changedEntry = entry
+    this.changed.notify()
+    this.changedEntry = undefined
   }
 
   /**
-   * FS-03: returns whether the partition belongs in an incremental response, and if so, stores `state` in `entry`. `hasNews` is true
-   * if the response has records, a diverging epoch or a preferred read replica for it.
+   * FS-03: returns whether the partition belongs in an incremental response, and if so, stores `state` in `entry` as sent. It belongs
+   * there if an offset has changed, if it has an error or had one last time, or if it `hasNews`: records, a diverging epoch or a preferred
+   * read replica.
    */
   noteSent(entry: FetchEntry, state: FetchedState, hasNews: boolean): boolean {
     const hasSameOffsets =
       state.highWatermark === entry.highWatermark &&
       state.lastStableOffset === entry.lastStableOffset &&
       state.logStartOffset === entry.logStartOffset
-    if (hasSameOffsets && !hasNews && state.errorCode === 0 && !entry.hadError) return false
+    const hasError = state.errorCode !== 0
+    const mustSend = !hasSameOffsets || hasError || entry.hadError || hasNews
+    if (!mustSend) return false
     entry.highWatermark = state.highWatermark
     entry.lastStableOffset = state.lastStableOffset
     entry.logStartOffset = state.logStartOffset
-    entry.hadError = state.errorCode !== 0
+    entry.hadError = hasError
     // A partition that has been served moves to the end of the order, so that it cannot starve the others.
     if (hasNews && entry.rank < this.#lastRank) {
       entry.rank = ++this.#lastRank
@@ -166,6 +174,6 @@ export class SessionPartitions {
 function unwatch(entry: FetchEntry): void {
   const { watching } = entry
   if (watching === undefined) return
-  for (const list of watching.lists) list.leave(watching.changed)
+  for (const list of watching.lists) list.leave(watching.onReplicaChange)
   entry.watching = undefined
 }

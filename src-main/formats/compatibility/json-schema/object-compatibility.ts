@@ -1,10 +1,13 @@
 // Checks that a JSON Schema for objects (the reader) accepts every object that another one (the writer) allows. The problem texts
 // call the reader "now" and the writer "before". `keywords` are the members of a schema, and the schema `true` accepts any value.
+// The rules are named after the "content model" of an object: an open one allows properties that it does not list, and a closed one
+// does not. So adding `age: integer` to an open writer is incompatible, because old data may have `"age": "unknown"`.
 import { RE2JS } from 're2js'
 import { isObject } from '../../../shared/json/is-object.ts'
 import type { Problem } from '../problem.ts'
 import { type JsonMembers, type JsonNode } from './json-schema.ts'
 
+/** Compares two nested schemas of any type. Returns no problems if the reader accepts every value that the writer allows. */
 export type Compare = (reader: JsonNode, writer: JsonNode, path: string) => readonly Problem[]
 
 /** Compares two object schemas property by property. */
@@ -23,70 +26,75 @@ export class ObjectComparison {
 
   /** A lenient comparison allows properties to be added and removed: it ignores the `lenientRules`. */
   problems(isLenient: boolean): readonly Problem[] {
-    const propertyProblems = [...this.#compareProperties(), ...this.#compareUnlistedProperties()].filter(
-      ({ rule }) => !isLenient || !lenientRules.has(rule),
-    )
+    const propertyProblems = [
+      ...this.#compareProperties(),
+      ...this.#comparePatternProperties(),
+      ...this.#compareAdditionalProperties(),
+    ]
     return [
-      ...propertyProblems,
+      ...(isLenient ? propertyProblems.filter(({ rule }) => !lenientRules.has(rule)) : propertyProblems),
       ...this.#compareRequired(isLenient),
       ...this.#compareDependencies(),
       ...this.#comparePropertyNames(),
     ]
   }
 
+  /** Compares each property that either schema lists. If only one of them lists it, its problems are reported as a single one. */
   #compareProperties(): readonly Problem[] {
-    const names = new Set([
-      ...Object.keys(getObjectKeyword(this.#reader, 'properties')),
-      ...Object.keys(getObjectKeyword(this.#writer, 'properties')),
-    ])
+    const readerProperties = getObjectKeyword(this.#reader, 'properties')
+    const writerProperties = getObjectKeyword(this.#writer, 'properties')
+    const names = new Set([...Object.keys(readerProperties), ...Object.keys(writerProperties)])
     return [...names].flatMap(name => {
       const path = `${this.#path}/properties/${name}`
       const problems = this.#compare(findPropertySchema(this.#reader, name), findPropertySchema(this.#writer, name), path)
       if (problems.length === 0) return []
-      if (!(name in getObjectKeyword(this.#writer, 'properties')))
+      const isAdded = !(name in writerProperties)
+      const isRemoved = !(name in readerProperties)
+      if (isAdded)
         return [
           { rule: 'PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL', path, text: `${name} is new, but could have had other values before` },
         ]
-      if (!(name in getObjectKeyword(this.#reader, 'properties')))
+      if (isRemoved)
         return [{ rule: 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL', path, text: `${name} was removed, and is not allowed now` }]
       return problems
     })
   }
 
-  /** Compares pattern properties and additional properties. */
-  #compareUnlistedProperties(): readonly Problem[] {
+  #comparePatternProperties(): readonly Problem[] {
     const patterns = new Set([
       ...Object.keys(getObjectKeyword(this.#reader, 'patternProperties')),
       ...Object.keys(getObjectKeyword(this.#writer, 'patternProperties')),
     ])
-    const findPatternSchema = (keywords: JsonMembers, pattern: string) =>
-      (getObjectKeyword(keywords, 'patternProperties')[pattern] as JsonNode | undefined) ?? getAdditionalProperties(keywords)
-    const patternProblems = [...patterns].flatMap(pattern =>
-      this.#compare(
-        findPatternSchema(this.#reader, pattern),
-        findPatternSchema(this.#writer, pattern),
-        `${this.#path}/patternProperties/${pattern}`,
-      ),
-    )
-    const path = `${this.#path}/additionalProperties`
-    if (this.#compare(getAdditionalProperties(this.#reader), getAdditionalProperties(this.#writer), path).length === 0)
-      return patternProblems
-    const rule =
-      getAdditionalProperties(this.#reader) === false ? 'ADDITIONAL_PROPERTIES_REMOVED' : 'ADDITIONAL_PROPERTIES_NARROWED'
-    return [...patternProblems, { rule, path, text: 'further properties were allowed that no longer are' }]
+    return [...patterns].flatMap(pattern => {
+      const path = `${this.#path}/patternProperties/${pattern}`
+      return this.#compare(findPatternSchema(this.#reader, pattern), findPatternSchema(this.#writer, pattern), path)
+    })
   }
 
-  /** Reports newly required properties without a default. As in Confluent's registry, only names listed in `properties` count. */
+  #compareAdditionalProperties(): readonly Problem[] {
+    const readerSchema = getAdditionalProperties(this.#reader)
+    const writerSchema = getAdditionalProperties(this.#writer)
+    const path = `${this.#path}/additionalProperties`
+    if (this.#compare(readerSchema, writerSchema, path).length === 0) return []
+    const rule = readerSchema === false ? 'ADDITIONAL_PROPERTIES_REMOVED' : 'ADDITIONAL_PROPERTIES_NARROWED'
+    return [{ rule, path, text: 'further properties were allowed that no longer are' }]
+  }
+
+  /** Reports the properties that only the reader requires, unless they have a default. */
   #compareRequired(isLenient: boolean): readonly Problem[] {
     const requiredByWriter = new Set(getListKeyword(this.#writer, 'required'))
     const readerProperties = getObjectKeyword(this.#reader, 'properties')
     const writerProperties = getObjectKeyword(this.#writer, 'properties')
-    return getListKeyword(this.#reader, 'required').flatMap(name => {
+    const newlyRequired = getListKeyword(this.#reader, 'required').filter(name => !requiredByWriter.has(name))
+    return newlyRequired.flatMap(name => {
       const property = readerProperties[name]
-      // A property added to an open content model is reported separately.
-      const isCompared = Object.hasOwn(writerProperties, name) || isLenient || !isOpen(this.#writer)
-      if (property === undefined || !isCompared || requiredByWriter.has(name)) return []
-      if (isObject(property) && property['default'] !== undefined) return []
+      // As in Confluent's registry, only the names that are listed in `properties` count.
+      if (property === undefined) return []
+      // A property that was added to an open content model is left to `#compareProperties`, unless a lenient comparison ignores its result.
+      const isAddedToOpenModel = !Object.hasOwn(writerProperties, name) && isOpen(this.#writer)
+      if (isAddedToOpenModel && !isLenient) return []
+      const hasDefault = isObject(property) && property['default'] !== undefined
+      if (hasDefault) return []
       const path = `${this.#path}/required/${name}`
       return [{ rule: 'REQUIRED_ATTRIBUTE_ADDED', path, text: `${name} is required now, and has no default` }]
     })
@@ -116,11 +124,13 @@ export class ObjectComparison {
 
   /** Without `propertyNames`, the reader accepts any name, and the writer's names can be any string. */
   #comparePropertyNames(): readonly Problem[] {
-    const [readerNames, writerNames] = [this.#reader['propertyNames'], this.#writer['propertyNames']] as (JsonNode | undefined)[]
-    return this.#compare(readerNames ?? true, writerNames ?? { type: 'string' }, `${this.#path}/propertyNames`)
+    const readerNames = (this.#reader['propertyNames'] as JsonNode | undefined) ?? true
+    const writerNames = (this.#writer['propertyNames'] as JsonNode | undefined) ?? { type: 'string' }
+    return this.#compare(readerNames, writerNames, `${this.#path}/propertyNames`)
   }
 }
 
+/** Returns the value of a keyword such as `properties`, or an empty one if the schema lacks it. */
 const getObjectKeyword = (keywords: JsonMembers, name: string): JsonMembers => (isObject(keywords[name]) ? keywords[name] : {})
 const getListKeyword = (keywords: JsonMembers, name: string): readonly string[] =>
   Array.isArray(keywords[name]) ? (keywords[name] as unknown[]).map(String) : []
@@ -149,6 +159,10 @@ function findPropertySchema(keywords: JsonMembers, name: string): JsonNode {
   )
   return matching === undefined ? getAdditionalProperties(keywords) : (matching[1] as JsonNode)
 }
+
+/** The schema for exactly this entry of `patternProperties`, otherwise that for all other properties. */
+const findPatternSchema = (keywords: JsonMembers, pattern: string): JsonNode =>
+  (getObjectKeyword(keywords, 'patternProperties')[pattern] as JsonNode | undefined) ?? getAdditionalProperties(keywords)
 
 /** Uses RE2, which runs in linear time. Patterns that it does not support, such as lookaheads, never match. */
 function matchesPattern(pattern: string, name: string): boolean {

@@ -1,5 +1,10 @@
 // Finds the partitions of a group that are stalled: records are waiting, but the committed offset has not advanced for too long.
 // Example: a member that usually commits every 5 s and has left records waiting for 15 s is stalled on that partition.
+// How long is too long depends on the member. For a commit interval of 20 s, the limit is:
+// - 45 s normally (`overdueForIntervalMs`).
+// - 150 s while too few commits have been seen to be sure of that interval (`overdueAfterMs`).
+// - 40 s if the member has also stopped fetching (`idleOverdueAfterMs`).
+// - 15 s if it keeps fetching the same records (`minStallThresholdMs`).
 // A `Draft` is a finding that has not been ranked yet. A member's `activity`, its observed fetches and heartbeats, may be unknown.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
@@ -46,6 +51,7 @@ function idleOverdueAfterMs(member: MemberContext): number {
 export function findStalledPartitions(context: GroupContext, member: MemberContext): PartitionState[] {
   const hasStoppedFetching = fetchStatus(context, member) === 'stopped'
   const limitMs = hasStoppedFetching ? idleOverdueAfterMs(member) : overdueAfterMs(member)
+  // This is true if the member has recently committed a part of a backlog, in any of its partitions.
   const isWorkingOffBacklog = context.nowMs - findLastBacklogCommitMs(member) < limitMs
   const isOverdue = (partition: PartitionState): boolean => {
     // A consumer that waits for an open transaction is not at fault.
@@ -104,6 +110,7 @@ export function describeStuckMembers(context: GroupContext, stuckMembers: readon
   const [firstStuck] = stuckMembers
   if (firstStuck === undefined) return []
   const stalled = sortByHighestLag(concatenate(stuckMembers.map(it => it.stalled)))
+  // The finding is about all of these partitions, so it reports the shortest stall.
   const stalledMs = stalled.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
   const names = stalled.map(it => it.name)
   const positions = stalled.map(toPartitionPosition)

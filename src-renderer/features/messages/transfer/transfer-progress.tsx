@@ -51,10 +51,7 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
 function statusText({ phase, request, progress }: TransferRun): string {
   switch (phase) {
     case 'running':
-      // Only an export that is sorting reports how many records it has `sorted`.
-      if (progress?.sorted !== undefined) return words.sorting
-      if (progress?.phase !== 'checking') return words.running[request.kind]
-      return request.kind === 'copy' ? words.checkingCopy : words.checking
+      return describeRunning(request.kind, progress)
     case 'done':
       return words.done[request.kind]
     case 'cancelled':
@@ -62,6 +59,14 @@ function statusText({ phase, request, progress }: TransferRun): string {
     case 'failed':
       return words.failed
   }
+}
+
+/** Names the step that a running transfer is in. An import or a copy may be `checking` before it writes anything. */
+function describeRunning(kind: TransferRun['request']['kind'], progress: TransferRun['progress']): string {
+  // Only an export that is sorting reports how many records it has `sorted`.
+  if (progress?.sorted !== undefined) return words.sorting
+  if (progress?.phase === 'checking') return kind === 'copy' ? words.checkingCopy : words.checking
+  return words.running[kind]
 }
 
 /** Shows the counts, the size, the rate and the duration in one line. */
@@ -72,12 +77,14 @@ function Figures({ run: { progress, phase, request } }: { readonly run: Transfer
   const isResumedCopy = request.kind === 'copy' && request.continueFrom !== undefined
   // The total counts the records to read, so it says nothing about how many a filter lets through.
   const expectedTotal = progress.done || isFilteredCopy ? null : progress.recordsTotal
+  // `scanned` includes what the earlier attempts of a copy have read, but `tookMs` covers only this one, so a rate would be too high.
+  const rate = isResumedCopy ? undefined : rateText(progress)
   const figures = [
     words.records(progress.records),
     isFilteredExport ? words.scanned(progress.scanned) : undefined,
     expectedTotal === null ? undefined : words.ofAbout(expectedTotal),
     formatBytes(progress.bytes),
-    isResumedCopy ? undefined : rateText(progress),
+    rate,
     formatDuration(progress.tookMs),
   ]
   return <span className={styles.figures}>{figures.filter(Boolean).join(' · ')}</span>

@@ -26,6 +26,7 @@ const refreshMs = 5_000
 const debounceMs = 120
 const rangeMinMs = 60_000
 const labelWidthMinPx = 96
+const unlimitedRetention = '-1'
 
 type Settings = Readonly<Record<string, string>>
 
@@ -45,10 +46,12 @@ interface TopicLanesProps {
 }
 
 /** Shows each partition's segments by record time. Dragging the retention limit shows which would be deleted. */
-export function TopicLanes({ replica, partitionCount, asOfMs, current, set, changed, onLimit }: TopicLanesProps) {
+export function TopicLanes(props: TopicLanesProps) {
+  const { replica, partitionCount, asOfMs, current, set: whatIf, changed: lastTask, onLimit } = props
   const { connection, topic } = replica
   // While the user is still changing the settings, the previous ones stay in use.
-  const debouncedWhatIf = useLastDefined(useDebounced(set, debounceMs) ?? undefined) ?? set
+  const whatIfUnlessChanging = useDebounced(whatIf, debounceMs) ?? undefined
+  const settledWhatIf = useLastDefined(whatIfUnlessChanging) ?? whatIf
   // Each lane reports the time of its oldest record, so that the shared axis can cover all of them.
   const [oldestMsByPartition, setOldestMsByPartition] = useState<ReadonlyMap<number, number>>(new Map())
   const onOldest = useCallback(
@@ -62,11 +65,10 @@ export function TopicLanes({ replica, partitionCount, asOfMs, current, set, chan
     { length: Math.min(lanesMax, partitionCount - firstPartition) },
     (_, index) => firstPartition + index,
   )
-  const settings = mergeSettings(current, set)
-  const retentionMs = settings['retention.ms'] ?? '-1'
+  const settings = mergeSettings(current, whatIf)
   return (
     <>
-      <RetentionHead connection={connection} topic={topic} current={current} changed={changed} set={debouncedWhatIf} />
+      <RetentionHead connection={connection} topic={topic} current={current} lastTask={lastTask} whatIf={settledWhatIf} />
       <div className={styles.topicLanes}>
         {partitions.map(partition => (
           <Lane
@@ -75,19 +77,14 @@ export function TopicLanes({ replica, partitionCount, asOfMs, current, set, chan
             topic={topic}
             partition={partition}
             range={range}
-            changed={changed}
+            lastTask={lastTask}
             onOldest={onOldest}
             broker={partition === replica.partition ? replica.broker : null}
-            set={debouncedWhatIf}
+            whatIf={settledWhatIf}
           />
         ))}
         {settings['cleanup.policy']?.includes('delete') === true && (
-          <AxisHandle
-            label={words.limit}
-            text={readableValue('retention.ms', retentionMs)}
-            share={retentionMs === '-1' ? 0 : 1 - Number(retentionMs) / durationMsOf(range)}
-            onMove={share => onLimit(roundLimit((1 - share) * durationMsOf(range), durationMsOf(range)))}
-          />
+          <RetentionHandle retentionMs={settings['retention.ms'] ?? unlimitedRetention} range={range} onLimit={onLimit} />
         )}
       </div>
       <div className={styles.topicAxis}>
@@ -100,46 +97,76 @@ export function TopicLanes({ replica, partitionCount, asOfMs, current, set, chan
   )
 }
 
-const mergeSettings = (current: readonly ForecastSetting[], set: Settings): Settings => ({
+const mergeSettings = (current: readonly ForecastSetting[], whatIf: Settings): Settings => ({
   ...Object.fromEntries(current.map(({ name, value }) => [name, value])),
-  ...set,
+  ...whatIf,
 })
 
-function RetentionHead({
-  connection,
-  topic,
-  current,
-  set,
-  changed,
-}: Pick<Replica, 'connection' | 'topic'> & Pick<TopicLanesProps, 'current' | 'set' | 'changed'>) {
-  const { data, failure, reload } = useCall('storage.topicForecast', { connection, topic, set }, { refreshMs })
-  useEffect(() => {
-    if (changed !== null) void reload()
-  }, [changed, reload])
-  const hasGaps = useTopicSummary(connection, topic)?.hasGaps === true
-  // While the next forecast loads, keep the previous one together with the settings that it was computed for.
-  const [lastForecast, setLastForecast] = useState({ data, set })
-  if (data !== undefined && data !== lastForecast.data) setLastForecast({ data, set })
-  if (lastForecast.data === undefined || failure !== undefined)
-    return <PageHead tone="muted" main={texts.title} rest="" note={failure?.message} />
-  const context = { settings: mergeSettings(current, lastForecast.set), triedNames: Object.keys(lastForecast.set), hasGaps }
-  return <PageHead {...describeRetention({ ...context, deletion: lastForecast.data.tried ?? lastForecast.data.now })} />
+interface RetentionHandleProps extends Pick<TopicLanesProps, 'onLimit'> {
+  readonly retentionMs: string
+  readonly range: TimeRange
 }
 
-interface LaneProps extends Omit<Replica, 'broker'>, Pick<TopicLanesProps, 'set' | 'changed'> {
+/**
+ * The draggable line that lies `retention.ms` before the present. Its `share` is its position on the time axis, from 0 at the left edge
+ * to 1 at the right edge, which is the present.
+ */
+function RetentionHandle({ retentionMs, range, onLimit }: RetentionHandleProps) {
+  const axisMs = durationMsOf(range)
+  return (
+    <AxisHandle
+      label={words.limit}
+      text={readableValue('retention.ms', retentionMs)}
+      share={retentionMs === unlimitedRetention ? 0 : 1 - Number(retentionMs) / axisMs}
+      onMove={share => onLimit(roundLimit((1 - share) * axisMs, axisMs))}
+    />
+  )
+}
+
+/** What both the headline and the lanes need to load their forecasts. */
+interface ForecastProps extends Pick<Replica, 'connection' | 'topic'> {
+  readonly whatIf: Settings
+  /** The result of the last manual roll, retention or compaction, or null. */
+  readonly lastTask: unknown
+}
+
+function useReloadAfterTask(lastTask: unknown, reload: () => unknown): void {
+  useEffect(() => {
+    if (lastTask !== null) void reload()
+  }, [lastTask, reload])
+}
+
+/** The headline, which says what retention would delete from the whole topic. */
+function RetentionHead({ connection, topic, current, whatIf, lastTask }: ForecastProps & Pick<TopicLanesProps, 'current'>) {
+  const { data, failure, reload } = useCall('storage.topicForecast', { connection, topic, set: whatIf }, { refreshMs })
+  useReloadAfterTask(lastTask, reload)
+  const hasGaps = useTopicSummary(connection, topic)?.hasGaps === true
+  // While the next forecast loads, keep the previous one together with the settings that it was computed for.
+  const [shown, setShown] = useState({ data, whatIf })
+  if (data !== undefined && data !== shown.data) setShown({ data, whatIf })
+  if (shown.data === undefined || failure !== undefined)
+    return <PageHead tone="muted" main={texts.title} rest="" note={failure?.message} />
+  const headline = describeRetention({
+    settings: mergeSettings(current, shown.whatIf),
+    triedNames: Object.keys(shown.whatIf),
+    hasGaps,
+    deletion: shown.data.tried ?? shown.data.now,
+  })
+  return <PageHead {...headline} />
+}
+
+interface LaneProps extends ForecastProps {
+  readonly partition: number
   /** The broker whose replica is read. Null leaves the choice to the backend. */
   readonly broker: number | null
   readonly range: TimeRange
   readonly onOldest: (partition: number, atMs: number) => void
 }
 
-function Lane({ range, changed, onOldest, ...request }: LaneProps) {
-  const { partition } = request
+function Lane({ connection, topic, partition, broker, whatIf, lastTask, range, onOldest }: LaneProps) {
   const [laneRef, widthPx] = useWidth()
-  const { data, reload } = useCall('storage.forecast', request, { refreshMs })
-  useEffect(() => {
-    if (changed !== null) void reload()
-  }, [changed, reload])
+  const { data, reload } = useCall('storage.forecast', { connection, topic, partition, broker, set: whatIf }, { refreshMs })
+  useReloadAfterTask(lastTask, reload)
   const response = useLastDefined(data)
   const forecast = response?.tried ?? response?.now ?? null
   const oldestMs = forecast?.oldestMs ?? Number.POSITIVE_INFINITY
@@ -157,11 +184,12 @@ function Lane({ range, changed, onOldest, ...request }: LaneProps) {
       {/* Says why there is no forecast, if there is none. */}
       {response?.reason}
       {pieces.map(({ first, last, x, width, tone }) => {
-        const text = words.offsets(countOffsets(forecast?.segments.slice(first, last + 1) ?? []))
+        const offsetsText = words.offsets(countOffsets(forecast?.segments.slice(first, last + 1) ?? []))
+        const labelText = tone === 'active' ? words.active : offsetsText
+        const label = tone === 'deleted' ? <strong>{labelText}</strong> : <span>{labelText}</span>
         return (
-          <div key={first} className={styles.lanePiece} data-kind={tone} style={{ left: x, width }} title={text}>
-            {width >= labelWidthMinPx &&
-              (tone === 'deleted' ? <strong>{text}</strong> : <span>{tone === 'active' ? words.active : text}</span>)}
+          <div key={first} className={styles.lanePiece} data-kind={tone} style={{ left: x, width }} title={offsetsText}>
+            {width >= labelWidthMinPx && label}
           </div>
         )
       })}

@@ -1,6 +1,8 @@
-// Loads the forecasts of what retention and compaction will remove from a replica: one for the topic's settings `now`, and one for the
-// what-if settings that the user has `tried`. Each has a quick "outlook" on compaction, with its dirty range and size. What the next
-// compaction "pass" would remove is known only after reading the log, so a large log gets an estimate until the user requests a count.
+// Loads the forecasts of what retention and compaction will remove from a replica. There are two: `now` for the topic's current settings,
+// and `tried` for the what-if settings that the user has entered. Each is loaded in two steps:
+// 1. The forecast itself is quick. For compaction, it only has an "outlook": the range and size of the dirty (not yet compacted) records.
+// 2. What the next compaction (a "pass") would remove is known only after reading the log. A small log is read completely. For a large
+//    one, a part is read for an estimate, until the user requests an exact count.
 import { useState, useEffect } from 'react'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useLastDefined, useDebounced } from '../../../widgets/use-debounced.ts'
@@ -27,89 +29,116 @@ export interface Pass {
 
 type ForecastRequest = InputOf<'storage.compactionForecast'>
 
-/**
- * Forecasts what a compaction pass would remove now, and reads the log again when its dirty range changes. With a read limit, it ends
- * with an estimate unless the log is within the limit. A null `request` reads nothing, and pausing keeps the last result.
- */
-function useCompactionPass(outlook: CompactionOutlook | null, request: ForecastRequest | null, isPaused: boolean): Pass {
-  const hasDirty = outlook !== null && outlook.dirtyBytes > 0
-  const readsWholeLog = request !== null && (request.readBytesMax ?? null) === null
-  // Ignore a large log's end offset. Otherwise each newly sealed segment would restart the read, which might never finish.
-  const isLongRead = readsWholeLog && compactableBytes(outlook) > autoReadBytesMax
-  const range = `${outlook?.firstDirtyOffset} ${isLongRead ? '' : outlook?.endOffset}`
-  // When the range changes, `readRange` differs from it for one render. That stops the stream, and the next render starts it again.
-  const [readRange, setReadRange] = useState(range)
-  useEffect(() => setReadRange(range), [range])
-  const shouldRead = hasDirty && !isPaused && readRange === range
-  const { data, failure } = useLatest('storage.compactionForecast', shouldRead ? request : null)
-  // The key omits the read limit, so that the estimate stays on screen when an exact count starts.
-  const forecastKey = JSON.stringify([{ ...request, readBytesMax: null }, outlook?.firstDirtyOffset])
-  const progress = useLastItem(data, forecastKey)
-  if (!hasDirty) return { result: 'none', progress: undefined, failure: undefined }
-  return { result: data?.result ?? undefined, progress, failure }
-}
-
-/** Returns the last item that had an estimate. It is kept during a new read and after reading has stopped, until `key` changes. */
-function useLastItem(data: CompactionForecastItem | undefined, key: string): CompactionForecastItem | undefined {
-  const [last, setLast] = useState({ key, item: data })
-  const hasNewEstimate = data?.estimate !== undefined && data !== last.item
-  const isOutdated = last.key !== key || hasNewEstimate
-  if (isOutdated) setLast({ key, item: data })
-  return isOutdated ? data : last.item
-}
-
 /** Logs up to this size are read in full automatically. For larger ones, this much is enough for an estimate. */
 const autoReadBytesMax = 256e6
-
-const compactableBytes = (outlook: CompactionOutlook | null): number => (outlook?.cleanBytes ?? 0) + (outlook?.dirtyBytes ?? 0)
-
 const refreshMs = 5_000
 const debounceMs = 250
 /** The settings that determine what a compaction pass removes. The others only determine when it runs. */
 const passSettingNames = ['cleanup.policy', 'min.compaction.lag.ms', 'delete.retention.ms', 'segment.bytes']
 
+const isLargeLog = (outlook: CompactionOutlook | null): boolean =>
+  outlook !== null && outlook.cleanBytes + outlook.dirtyBytes > autoReadBytesMax
+
 /** Loads the forecasts for the current and the what-if settings. The previous forecast stays while the next is computed. */
 export function useForecasts(replica: Replica, typed: TypedSettings) {
   const definitions = useCall('topics.configDefinitions', { connection: replica.connection }).data ?? []
-  const state = useCall('storage.forecast', replica, { refreshMs })
+  const nowCall = useCall('storage.forecast', replica, { refreshMs })
+  const now = nowCall.data?.now ?? null
   // `whatIf.set` has the entered values that are valid and differ from the current settings.
-  const whatIf = parseWhatIfSettings(typed, state.data?.now?.settings ?? [], definitions)
-  const isTrying = Object.keys(whatIf.set).length > 0
-  const debouncedSettings = useDebounced(isTrying ? whatIf.set : null, debounceMs)
-  const whatIfState = useCall('storage.forecast', debouncedSettings === null ? null : { ...replica, set: debouncedSettings }, {
-    refreshMs,
-  })
-  const lastTried = useLastDefined(whatIfState.data?.tried ?? undefined) ?? null
-  const now = state.data?.now ?? null
-  const tried = isTrying ? lastTried : null
-  const currentOutlook = now?.compaction ?? null
-  const triedOutlook = tried?.compaction ?? null
-  const outlooks = [currentOutlook, triedOutlook]
-  const firstDirtyOffsets = outlooks.map(it => it?.firstDirtyOffset ?? '').join(' ')
-  const { isCounting, isPaused, ...countControls } = useCounting(firstDirtyOffsets)
-  const isLargeLog = Math.max(...outlooks.map(compactableBytes)) > autoReadBytesMax
-  const request = { ...replica, readBytesMax: isLargeLog && !isCounting ? autoReadBytesMax : null }
-  // If the what-if settings don't affect what a pass removes, the log is read only once, for both forecasts.
-  const isSamePass =
-    currentOutlook !== null && Object.keys(debouncedSettings ?? {}).every(name => !passSettingNames.includes(name))
-  const pass = useCompactionPass(currentOutlook, now === null ? null : request, isPaused)
-  const triedRequest = debouncedSettings === null || isSamePass ? null : { ...request, set: debouncedSettings }
-  const triedPass = useCompactionPass(triedOutlook, triedRequest, isPaused)
+  const whatIf = parseWhatIfSettings(typed, now?.settings ?? [], definitions)
+  const { tried, triedSettings, triedCall } = useTriedForecast(replica, whatIf.set)
+  const { pass, triedPass, counting } = useBothPasses(replica, now, tried, triedSettings)
   return {
-    state,
+    state: nowCall,
     read: whatIf,
     now,
     tried,
     pass,
-    failure: whatIfState.failure,
-    triedPass: isSamePass && triedOutlook !== null ? pass : triedPass,
-    /** Reading a large log to its end takes minutes, so the user has to request it. */
-    counting: isLargeLog ? { isCounting, ...countControls } : null,
+    failure: triedCall.failure,
+    triedPass,
+    /** Reading a large log to its end takes minutes, so the user has to request it. Null for a small log. */
+    counting,
     reload() {
-      void state.reload()
-      void whatIfState.reload()
+      void nowCall.reload()
+      void triedCall.reload()
     },
   }
+}
+
+type Settings = Readonly<Record<string, string>>
+
+/** Loads the forecast for the what-if settings. `triedSettings` is null if there are none, and while the user is still typing. */
+function useTriedForecast(replica: Replica, whatIfSettings: Settings) {
+  const isTrying = Object.keys(whatIfSettings).length > 0
+  const triedSettings = useDebounced(isTrying ? whatIfSettings : null, debounceMs)
+  const request = triedSettings === null ? null : { ...replica, set: triedSettings }
+  const triedCall = useCall('storage.forecast', request, { refreshMs })
+  const lastTried = useLastDefined(triedCall.data?.tried ?? undefined) ?? null
+  return { tried: isTrying ? lastTried : null, triedSettings, triedCall }
+}
+
+/** Null while the forecast is not loaded. */
+type ForecastWithOutlook = { readonly compaction: CompactionOutlook | null } | null
+
+/** Reads the log to find out what the next compaction would remove, with the current settings and with the what-if ones. */
+function useBothPasses(replica: Replica, now: ForecastWithOutlook, tried: ForecastWithOutlook, triedSettings: Settings | null) {
+  const nowOutlook = now?.compaction ?? null
+  const triedOutlook = tried?.compaction ?? null
+  const firstDirtyOffsets = `${nowOutlook?.firstDirtyOffset ?? ''} ${triedOutlook?.firstDirtyOffset ?? ''}`
+  const { isCounting, isPaused, start, cancel } = useCounting(firstDirtyOffsets)
+  const isLarge = isLargeLog(nowOutlook) || isLargeLog(triedOutlook)
+  const request = { ...replica, readBytesMax: isLarge && !isCounting ? autoReadBytesMax : null }
+  const pass = useCompactionPass(nowOutlook, now === null ? null : request, isPaused)
+
+  // If the what-if settings don't affect what a pass removes, the log is read only once, for both forecasts.
+  const affectsPass = Object.keys(triedSettings ?? {}).some(name => passSettingNames.includes(name))
+  const canSharePass = nowOutlook !== null && !affectsPass
+  const triedRequest = triedSettings === null || canSharePass ? null : { ...request, set: triedSettings }
+  const separateTriedPass = useCompactionPass(triedOutlook, triedRequest, isPaused)
+  // If the what-if settings turn compaction off, there is no outlook, and the separate pass has the result `none`.
+  const triedPass = canSharePass && triedOutlook !== null ? pass : separateTriedPass
+  return { pass, triedPass, counting: isLarge ? { isCounting, start, cancel } : null }
+}
+
+/**
+ * Forecasts what a compaction pass would remove now, and reads the log again when its dirty range changes. With a read limit, it ends
+ * with an estimate unless the log is within the limit. A null `request` reads nothing, and pausing keeps the last result.
+ */
+function useCompactionPass(outlook: CompactionOutlook | null, request: ForecastRequest | null, isPaused: boolean): Pass {
+  const hasDirtyRecords = outlook !== null && outlook.dirtyBytes > 0
+  // A new dirty range leaves the request as it is. So to read again, the stream is stopped for one render, and the next one restarts it.
+  const hasNewRange = useHasJustChanged(toDirtyRangeKey(outlook, request))
+  const shouldRead = hasDirtyRecords && !isPaused && !hasNewRange
+  const { data, failure } = useLatest('storage.compactionForecast', shouldRead ? request : null)
+  // The key omits the read limit, so that the estimate stays on screen when an exact count starts.
+  const estimateKey = JSON.stringify([{ ...request, readBytesMax: null }, outlook?.firstDirtyOffset])
+  const progress = useLastEstimate(data, estimateKey)
+  if (!hasDirtyRecords) return { result: 'none', progress: undefined, failure: undefined }
+  return { result: data?.result ?? undefined, progress, failure }
+}
+
+/** Returns a text that changes whenever the log must be read again. */
+function toDirtyRangeKey(outlook: CompactionOutlook | null, request: ForecastRequest | null): string {
+  const readsWholeLog = request !== null && (request.readBytesMax ?? null) === null
+  // A long read ignores the end offset. Otherwise each newly sealed segment would restart it, and it might never finish.
+  const isLongRead = readsWholeLog && isLargeLog(outlook)
+  return `${outlook?.firstDirtyOffset} ${isLongRead ? '' : outlook?.endOffset}`
+}
+
+/** True in the first render with a new key. Another render then follows, in which it is false again. */
+function useHasJustChanged(key: string): boolean {
+  const [previousKey, setPreviousKey] = useState(key)
+  useEffect(() => setPreviousKey(key), [key])
+  return previousKey !== key
+}
+
+/** Returns the last item that had an estimate. It is kept during a new read and after reading has stopped, until `key` changes. */
+function useLastEstimate(newestItem: CompactionForecastItem | undefined, key: string): CompactionForecastItem | undefined {
+  const [last, setLast] = useState({ key, item: newestItem })
+  const hasNewEstimate = newestItem?.estimate !== undefined && newestItem !== last.item
+  const isOutdated = last.key !== key || hasNewEstimate
+  if (isOutdated) setLast({ key, item: newestItem })
+  return isOutdated ? newestItem : last.item
 }
 
 interface Counting {
