@@ -29,7 +29,10 @@ export interface Append {
   readonly author: Author
   readonly leaderEpoch: number
   readonly acks: number
-  /** False if the batches may have been retries that the leader deduplicated, so that they were appended earlier. */
+  /**
+   * True if the times of the requests are also the times at which the records were appended. False if the batches may have been retries
+   * that the leader deduplicated, so that they were appended earlier.
+   */
   readonly isTimed: boolean
 }
 
@@ -44,6 +47,7 @@ const runsMax = 40_000
 export class AuthorTracker {
   readonly runs = new OffsetRuns<Append>(runsMax)
   readonly observers: readonly ApiObserver[] = [observe(produce, { answered: (...args) => this.#recordProduced(...args) })]
+  /** Its `topicNamed` is missing in a proxy, which does not know the current topic ids and leader epochs. No authors are tracked there. */
   readonly #topics: TopicLookup
 
   constructor(topics: TopicLookup) {
@@ -65,38 +69,43 @@ export class AuthorTracker {
     if (response === undefined) return
     let topicIndex = 0
     for (const { name, topicId, partitionData } of exchange.request.topicData) {
-      const results = response.responses[topicIndex++]
+      const topicResult = response.responses[topicIndex++]
       const topic = this.#topics.topicNamed?.(resolveTopicName(name, topicId, this.#topics.topicNames) ?? '')
-      if (topic === undefined || results?.name !== name || results.topicId !== topicId) continue
-      let position = 0
-      for (const { index, records } of partitionData) {
-        const result = results.partitionResponses[position++]
+      if (topic === undefined || topicResult?.name !== name || topicResult.topicId !== topicId) continue
+      let resultIndex = 0
+      for (const { index: partition, records } of partitionData) {
+        const result = topicResult.partitionResponses[resultIndex++]
         const batch = records?.chunks[0]
-        if (result?.index !== index || result.errorCode !== 0) continue
+        if (result?.index !== partition || result.errorCode !== 0) continue
         if (batch === undefined || batch.length < batchHeaderBytes) continue
-        const run = this.#findOrStartRun(topic, index, result.baseOffset, batch, exchange)
+        const run = this.#findOrStartRun(topic, partition, result.baseOffset, batch, exchange)
         if (run !== undefined) extendRun(run, result.baseOffset + batchRecordCount(batch, 0), exchange.startedMs, nowMs)
       }
     }
   }
 
-  /** Returns the run that a batch continues or repeats, or else starts a new one. */
+  /** Returns the run that a batch continues or repeats, or else starts a new one. `offset` is the base offset from the response. */
   #findOrStartRun(topic: CurrentTopic, partition: number, offset: number, batch: Uint8Array, exchange: Exchange<typeof produce>) {
-    // The leader writes the offset and its epoch into the request's own bytes, unless it recompresses the batch or finds it a duplicate.
-    // Producers send a base offset of 0, so at offset 0 a match proves nothing, and the partition's current epoch is used.
-    const hasAssignedOffset = batchBaseOffset(batch, 0) === offset
-    const leaderEpoch = hasAssignedOffset && offset > 0 ? batchLeaderEpoch(batch, 0) : topic.partitions[partition]?.leaderEpoch
+    // When the leader appends a batch, it stamps the offset and its epoch into the request's own bytes. A batch is not stamped if the
+    // leader has recompressed it, or has dropped it as a duplicate.
+    const looksStamped = batchBaseOffset(batch, 0) === offset
+    // Producers send a base offset of 0, so at offset 0 an unstamped batch looks stamped too.
+    const isCertainlyStamped = looksStamped && offset > 0
+    const leaderEpoch = isCertainlyStamped ? batchLeaderEpoch(batch, 0) : topic.partitions[partition]?.leaderEpoch
     if (leaderEpoch === undefined || offset < 0) return undefined
     const author = exchange.client.identity
     const { acks } = exchange.request
+    // Only an idempotent producer's batch can be dropped as a duplicate. An earlier request would then have appended its records.
     const isIdempotent = batchProducerId(batch, 0) >= 0
-    const isTimed = hasAssignedOffset || !isIdempotent
+    const mayBeDuplicate = isIdempotent && !looksStamped
+    const isTimed = !mayBeDuplicate
+
     const newestRun = this.runs.newest(topic.topicId, partition, anyProducer)
-    if (newestRun?.source.author === author && newestRun.source.leaderEpoch === leaderEpoch && newestRun.firstOffset <= offset) {
+    if (newestRun?.source.author === author && newestRun.source.leaderEpoch === leaderEpoch) {
+      const isRetry = newestRun.firstOffset <= offset && offset < newestRun.endOffset
       const continuesRun =
         offset === newestRun.endOffset && newestRun.source.acks === acks && newestRun.source.isTimed === isTimed
-      const isRetry = offset < newestRun.endOffset
-      if (continuesRun || isRetry) return newestRun
+      if (isRetry || continuesRun) return newestRun
     }
     const source = { author, leaderEpoch, acks, isTimed }
     return this.runs.start({ topicKey: topic.topicId, partition }, anyProducer, source, offset, exchange.startedMs)

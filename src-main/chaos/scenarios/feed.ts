@@ -31,33 +31,38 @@ interface FeedClock {
   readonly hasEnded: boolean
 }
 
+/** A feed sends the records that are due at this interval. */
 const stepMs = 50
 /** A limited source is slowed down so that its remaining records would last this long, because it is unknown how long the run will wait. */
 const reserveSeconds = 15
-/** Like all rates here, in records per second. */
+/** A source that is running out is not slowed down below this rate. All rates in this file are in records per second. */
 const rateMin = 0.5
 /** The rate for an application that has fallen behind. It is not 0, because a backlog of lost records would stop the feed forever. */
 const rateDuringBacklog = 2
+/** Subtracted before rounding up, so that a floating-point error does not become a whole record. */
+const roundingTolerance = 1e-6
 
 interface FeedState {
   /** How many records of the source are left. */
   readonly left: number
-  /** How many records have no output yet, assuming one output for each. For a fixed input, how many have not been fetched. */
+  /** How many input records the application has not processed yet. */
   readonly backlog: number
+  /** Whether the timeline is waiting for the application. */
   readonly isWaiting: boolean
 }
 
-/**
- * Returns the planned rate, or a lower one if the source is running out or the application has fallen behind. `feed.backlog` is the limit
- * at which the application counts as behind.
- */
-export function chooseRate(feed: Pick<SteadyFeed, 'rate' | 'backlog'>, { left, backlog, isWaiting }: FeedState): number {
+/** Returns the planned rate, or a lower one if the source is running out or the application has fallen behind. */
+export function chooseRate(
+  { rate: plannedRate, backlog: configuredBacklogMax = Number.POSITIVE_INFINITY }: Pick<SteadyFeed, 'rate' | 'backlog'>,
+  { left: recordsLeft, backlog: currentBacklog, isWaiting }: FeedState,
+): number {
   // Records that are sent while the timeline waits are not part of the plan. They may cause a backlog of at most one second's records.
-  const backlogMaxWhileWaiting = isWaiting ? feed.rate : Number.POSITIVE_INFINITY
-  const backlogMax = Math.min(feed.backlog ?? Number.POSITIVE_INFINITY, backlogMaxWhileWaiting)
-  const rateForSource = Math.max(rateMin, left / reserveSeconds)
-  const rateForApplication = backlog < backlogMax ? feed.rate : rateDuringBacklog
-  return Math.min(feed.rate, rateForSource, rateForApplication)
+  const recordsInOneSecond = plannedRate
+  const backlogMax = isWaiting ? Math.min(configuredBacklogMax, recordsInOneSecond) : configuredBacklogMax
+  const isKeepingUp = currentBacklog < backlogMax
+  const rateForApplication = isKeepingUp ? plannedRate : rateDuringBacklog
+  const rateForSource = Math.max(rateMin, recordsLeft / reserveSeconds)
+  return Math.min(plannedRate, rateForSource, rateForApplication)
 }
 
 /** Measures how long a feed has been active: during its part of the timeline, and during every wait after it has begun. */
@@ -79,6 +84,7 @@ class FeedStopwatch {
     const { positionMs, isWaiting } = this.#clock
     const progressMs = Math.min(durationMs, Math.max(0, positionMs - startMs))
     const hasBegun = positionMs >= startMs
+    // The timeline's clock stands still during a wait, so that time is taken from the wall clock.
     const waitedMs = isWaiting && hasBegun ? Date.now() - this.#lastCallEpochMs : 0
     const elapsedMs = progressMs - this.#lastProgressMs + waitedMs
     this.#lastProgressMs = progressMs
@@ -97,6 +103,7 @@ export class Feeder {
   readonly #producer: Producer
   /** Counts the records that the brokers have acknowledged to any producer, and those that applications have fetched. */
   readonly #journal: Pick<Journal, 'produced' | 'consumed'>
+  /** The feeds' own records that have been acknowledged. */
   #acknowledgedCount = 0
   #transactionalProducerCount = 0
 
@@ -147,10 +154,11 @@ export class Feeder {
   /** Yields the number of records to send at each step, until the timeline has ended. */
   async *#pace(feed: SteadyFeed, clock: FeedClock): AsyncGenerator<number> {
     const stopwatch = new FeedStopwatch(feed, clock)
-    // Fractions of a record carry over to the next step.
+    // The records that are due but not sent yet. Counts are rounded up, so this can be slightly negative, which the next step evens out.
     let dueRecords = 0
     let isLastStep = false
     while (!isLastStep) {
+      // After the timeline has ended, one more step sends the records that have become due since the previous step.
       isLastStep = clock.hasEnded
       const left = this.#input.recordsLeft
       if (left === 0 && !clock.areFaultsOver) this.ranOut = true
@@ -158,8 +166,7 @@ export class Feeder {
       dueRecords += (rate * stopwatch.takeElapsedMs()) / 1_000
       // A fixed input has to be sent completely, and after the last fault there is no reason to spread it out.
       const sendsRestAtOnce = this.#input.isFixed && clock.areFaultsOver && !feed.isAborted
-      // The tiny subtraction keeps a floating-point error from being rounded up to a whole record.
-      const count = sendsRestAtOnce ? left : Math.ceil(dueRecords - 1e-6)
+      const count = sendsRestAtOnce ? left : Math.ceil(dueRecords - roundingTolerance)
       dueRecords -= count
       if (count > 0) yield count
       await pause(stepMs, undefined, { signal: this.#tools.signal })
@@ -168,9 +175,13 @@ export class Feeder {
 
   /** Counts the input records that the application has not processed yet. */
   #countBacklog(): number {
-    // The application's outputs are all produced records minus the feeds' own.
-    const processedCount = this.#input.isFixed ? this.#journal.consumed : this.#journal.produced - this.#acknowledgedCount
-    return this.#input.committedCount - processedCount
+    // Records in aborted transactions are not counted as input.
+    const inputCount = this.#input.committedCount
+    // With a fixed input, a record counts as processed once it has been fetched.
+    if (this.#input.isFixed) return inputCount - this.#journal.consumed
+    // Otherwise, each input is assumed to have one output. The outputs are all produced records minus the feeds' own.
+    const outputCount = this.#journal.produced - this.#acknowledgedCount
+    return inputCount - outputCount
   }
 
   #createTransactionalProducer() {

@@ -27,6 +27,8 @@ import { abortedOverlapping, decodeTransactionIndex } from '../../../broker-core
 
 /** At most this many bytes of a window are checksummed. */
 const checkedBytesMax = 4_194_304
+/** The transaction indexes of at most this many segments are searched for aborted transactions. */
+const segmentsReadMax = 50
 
 /** Yields the batches from a position, which must be the start of a batch. Pauses regularly so as not to block the event loop. */
 export async function* scanSpans(segment: SegmentFile, from: number, signal: AbortSignal): AsyncGenerator<BatchSpan> {
@@ -38,8 +40,8 @@ export async function* scanSpans(segment: SegmentFile, from: number, signal: Abo
 }
 
 /**
- * Reads batches of the first segment, starting with the one that contains the byte `at`. The following segments are only searched for
- * aborts.
+ * Reads up to `count` batches of the first segment, starting with the one that contains the byte `at`. The following segments are needed
+ * only to find out which transactions were aborted, because a transaction can end in a later segment than its records.
  */
 export async function readBatchWindow(
   [segment, ...following]: readonly [SegmentFile, ...SegmentFile[]],
@@ -51,7 +53,8 @@ export async function readBatchWindow(
   const { used: startEntry } = findLastValidEntry(segment, offsetIndex, it => it.position <= at)
   const spans: BatchSpan[] = []
   for await (const span of scanSpans(segment, startEntry.position, signal)) {
-    if (span.position + span.sizeBytes <= at) continue
+    const isBeforeWindow = span.position + span.sizeBytes <= at
+    if (isBeforeWindow) continue
     spans.push(span)
     if (spans.length === count) break
   }
@@ -67,26 +70,33 @@ export async function readBatchWindow(
   }
 }
 
-/** Verifies the checksums of the first batches, so that damage is visible before a batch is opened. */
+/** Converts the spans for display. Those in the first `checkedBytesMax` bytes are also checked, so that the list already shows damage. */
 function toCheckedViews(segment: SegmentFile, spans: readonly BatchSpan[]): BatchView[] {
   const first = spans[0]
   const last = spans.at(-1)
   if (first === undefined || last === undefined) return []
-  const start = first.position
-  const bytes = bytesAt(segment.path, start, Math.min(checkedBytesMax, last.position + last.sizeBytes - start))
+  const windowStart = first.position
+  const windowSize = last.position + last.sizeBytes - windowStart
+  const checkedBytes = bytesAt(segment.path, windowStart, Math.min(checkedBytesMax, windowSize))
   return spans.map(span => {
     if (span.old !== undefined) return oldBatchView(segment, span)
     const view = batchView(span)
-    const from = span.position - start
-    const to = span.position + span.sizeBytes - start
-    if (span.header === undefined || to > bytes.length) return view
-    if (batchSizeBytes(bytes, from) > span.sizeBytes) return { ...view, problem: 'the file ends before the batch does' }
-    if (!batchCrcIsValid(bytes, from, crc32c)) return { ...view, problem: 'the checksum does not match the content' }
-    const outcome = readMarkerOutcome(bytes, from)
-    return outcome === undefined ? view : { ...view, outcome }
+    const at = span.position - windowStart
+    const canBeChecked = span.header !== undefined && at + span.sizeBytes <= checkedBytes.length
+    return canBeChecked ? { ...view, ...checkBatch(checkedBytes, at, span.sizeBytes) } : view
   })
 }
 
+/** Returns the `problem` of a damaged batch, or the `outcome` of a transaction marker. `storedBytes` is the batch's size in the file. */
+function checkBatch(bytes: Uint8Array, at: number, storedBytes: number): Pick<BatchView, 'problem' | 'outcome'> {
+  const declaredBytes = batchSizeBytes(bytes, at)
+  if (declaredBytes > storedBytes) return { problem: 'the file ends before the batch does' }
+  if (!batchCrcIsValid(bytes, at, crc32c)) return { problem: 'the checksum does not match the content' }
+  const outcome = readMarkerOutcome(bytes, at)
+  return outcome === undefined ? {} : { outcome }
+}
+
+/** Returns the index entries for the window's offsets. A binary search finds the first one, at or after `firstOffset`. */
 function listEntriesInWindow<Entry extends { readonly offset: number }>(
   entries: IndexEntries<Entry>,
   isInWindow: (offset: number) => boolean,
@@ -99,7 +109,7 @@ function listEntriesInWindow<Entry extends { readonly offset: number }>(
   return windowEntries
 }
 
-/** Converts a span for display. The argument 0 is the position of the batch within the `header` bytes. */
+/** Converts a span for display, without checking its content. */
 export function batchView({ position, sizeBytes, firstOffset, lastOffset, header, problem }: BatchSpan): BatchView {
   return {
     position,
@@ -107,22 +117,19 @@ export function batchView({ position, sizeBytes, firstOffset, lastOffset, header
     baseOffset: firstOffset,
     lastOffset,
     ...(header === undefined ? { problem: problem ?? 'these bytes are not a batch' } : {}),
-    header:
-      header === undefined
-        ? null
-        : {
-            codec: batchCompression(header, 0) ?? 'unknown',
-            recordCount: batchRecordCount(header, 0),
-            maxTimestampMs: batchMaxTimestamp(header, 0),
-            producerId: batchProducerId(header, 0),
-            isTransactional: batchIsTransactional(header, 0),
-            isControl: batchIsControl(header, 0),
-          },
+    header: header === undefined ? null : toHeaderView(header),
   }
 }
 
-/** A transaction can end in a later segment than its records. At most this many segments are searched for its end. */
-const segmentsReadMax = 50
+/** The argument 0 is the position of the batch within the `header` bytes. */
+const toHeaderView = (header: Uint8Array): BatchView['header'] => ({
+  codec: batchCompression(header, 0) ?? 'unknown',
+  recordCount: batchRecordCount(header, 0),
+  maxTimestampMs: batchMaxTimestamp(header, 0),
+  producerId: batchProducerId(header, 0),
+  isTransactional: batchIsTransactional(header, 0),
+  isControl: batchIsControl(header, 0),
+})
 
 /** Returns a transaction marker's outcome, or undefined for other batches. The batch must be complete, with a valid checksum. */
 function readMarkerOutcome(bytes: Uint8Array, at: number): BatchView['outcome'] {

@@ -21,7 +21,10 @@ const tones = { problem: 'bad', risk: 'warn', hint: 'info' } as const satisfies 
 const earlierFindingsRefreshMs = 10_000
 /** An application that uses a new client id per connection can cause a thousand findings. The headline still counts them all. */
 const cardsMax = 30
-/** Shown while loading, and the defaults afterwards. `rest` is the text after `main`. A non-breaking space keeps the line's height. */
+/**
+ * The headline while loading, in which a non-breaking space keeps the line's height. It also supplies the fields that `buildHeadline`
+ * leaves out. `rest` is the text after `main`.
+ */
 const blankHeadline = { tone: 'muted', main: '\u00a0', rest: '' } as const
 
 interface ClientFindingsProps {
@@ -73,17 +76,23 @@ function buildHeadline(
   clients: readonly ObservedClientView[],
   { isAllSelected, isLocal }: { readonly isAllSelected: boolean; readonly isLocal: boolean },
 ) {
-  // The texts name the selected clients, by `fallback` if they share no name. Given undefined, they speak of all applications instead.
-  const nameSelection = (fallback: string) => (isAllSelected ? undefined : (findCommonName(clients) ?? fallback))
-  const selectionName = nameSelection(clients.length === 0 ? 'this client' : 'these clients')
+  // The texts take the name of the selected clients. Given undefined, they speak of all applications instead.
+  const nameSelectionOr = (nameIfNoneInCommon: string): string | undefined => {
+    if (isAllSelected) return undefined
+    return findCommonName(clients) ?? nameIfNoneInCommon
+  }
+  const selectionName = nameSelectionOr(clients.length === 0 ? 'this client' : 'these clients')
   const [worstFinding] = findings
   if (worstFinding !== undefined)
     return { tone: tones[worstFinding.level], main: words.found(formatLevelCounts(findings), selectionName) }
+
   // On a remote cluster, only the clients that connect through the proxy are seen, and the texts say so.
   const { nobody: noClientsText, notConnected: describeInactive, well: describeHealthy } = isLocal ? words : words.ofProxy
   if (isAllSelected && clients.length === 0) return { main: noClientsText, rest: words.nobodyRest }
   const isActive = clients.some(it => it.connections > 0 || (it.requestsPerSecond ?? 0) > 0)
-  return { main: isActive ? describeHealthy(selectionName) : describeInactive(nameSelection('The client')) }
+  if (isActive) return { main: describeHealthy(selectionName) }
+  // This sentence begins with the name, as in "The client is not connected".
+  return { main: describeInactive(nameSelectionOr('The client')) }
 }
 
 /** For example "1 problem and 2 hints". */

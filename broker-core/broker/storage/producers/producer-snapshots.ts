@@ -37,7 +37,7 @@ export class ProducerSnapshots {
     this.#unsyncedPaths.push(path)
   }
 
-  /** Also replaces an existing snapshot of this offset, which may be incomplete. */
+  /** Like `take`, but also replaces an existing snapshot of this offset, which may be incomplete. */
   takeOrReplace(states: ProducerStates, offset: number): void {
     // No offset is -1, so `take` cannot skip the write.
     this.#lastOffset = -1
@@ -50,26 +50,32 @@ export class ProducerSnapshots {
   }
 
   /**
-   * DISK-25: restores `states` as of `logEndOffset`, from the newest valid snapshot and the log after it. A snapshot does not
-   * contain transactions that have ended above the high watermark, although they count as open until it has passed their markers
-   * (TXN-30). If there are such markers, a snapshot from before them is used.
+   * DISK-25: restores `states` as of `logEndOffset`, by loading a snapshot and replaying the log after it.
+   *
+   * The newest snapshot will not always do. A transaction counts as open until the high watermark has passed its marker (TXN-30), but a
+   * snapshot omits it as soon as the marker is in the log. Example: the high watermark is 90, and a commit marker is at 95. The snapshot at
+   * 100 lacks that transaction, so a snapshot at or below 90 is loaded instead, and the replay finds the transaction again.
    */
   reload(states: ProducerStates, segments: SegmentList, range: ReloadRange): void {
-    const { logEndOffset, logStartOffset, highWatermark } = range
+    const { logEndOffset, highWatermark } = range
     const { compression } = this.#context.env
-    /** Loads a snapshot into `states`, and returns the offset from which the log must be replayed. */
-    const load = (upTo: number): number => {
-      states.clear()
-      this.#lastOffset = 0
-      return this.#loadNewest(states, range, upTo) ?? logStartOffset
-    }
-    const newestOffset = load(logEndOffset)
-    // Example: the high watermark is 90, a commit marker is at 95, and the newest snapshot is at 100. It already lacks that transaction.
-    const isPastUnreplicatedMarker =
-      highWatermark !== undefined && hasControlBatch(segments, { from: highWatermark, to: newestOffset })
-    const from = isPastUnreplicatedMarker ? load(highWatermark) : newestOffset
-    if (from < logEndOffset) replayProducers(states, segments.from(from), { from, to: logEndOffset }, compression)
+    let replayFrom = this.#resetToSnapshot(states, range, logEndOffset)
+    const skipsUnreplicatedMarker =
+      highWatermark !== undefined && hasControlBatch(segments, { from: highWatermark, to: replayFrom })
+    if (skipsUnreplicatedMarker) replayFrom = this.#resetToSnapshot(states, range, highWatermark)
+    if (replayFrom < logEndOffset)
+      replayProducers(states, segments.from(replayFrom), { from: replayFrom, to: logEndOffset }, compression)
     if (highWatermark !== undefined) states.highWatermarkMoved(highWatermark)
+  }
+
+  /**
+   * Replaces `states` with the newest valid snapshot at or below `upTo`, and returns the offset from which the log must be replayed.
+   * Without such a snapshot, `states` is left empty, and the whole log must be replayed.
+   */
+  #resetToSnapshot(states: ProducerStates, range: ReloadRange, upTo: number): number {
+    states.clear()
+    this.#lastOffset = 0
+    return this.#loadNewest(states, range, upTo) ?? range.logStartOffset
   }
 
   /**
@@ -80,8 +86,9 @@ export class ProducerSnapshots {
     const { files, env } = this.#context
     const expirationMs = this.#context.producerIdExpirationMs()
     for (const offset of this.offsets().reverse()) {
-      const isKeptForLater = offset > upTo && offset <= logEndOffset
-      if (isKeptForLater) continue
+      // A snapshot between `upTo` and the log end is too new for this call, but it is not outside the log, so it is not deleted.
+      const isTooNew = offset > upTo && offset <= logEndOffset
+      if (isTooNew) continue
       const isWithinLog = offset > logStartOffset && offset <= logEndOffset
       const entries = isWithinLog ? decodeProducerSnapshot(files.readAll(this.#path(offset))!, env.crc32c) : undefined
       if (entries === undefined) {

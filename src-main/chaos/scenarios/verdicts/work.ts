@@ -5,7 +5,7 @@ import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, formatFullList } from '../scenario.ts'
 import { type ClientEvent, type RequestHistory, isCommitted, isFromApplication, hasSucceeded } from './run-evidence.ts'
-import { type Disruption, type Evidence, inconclusive, type ScenarioVerdict } from './verdict.ts'
+import { type Disruption, type Evidence, inconclusive, provisional, type ScenarioVerdict } from './verdict.ts'
 
 /** What an application must be seen doing for an expectation to say anything about it. */
 export interface Work {
@@ -22,74 +22,97 @@ function toWork(phrase: string, events: readonly { readonly atMs: number; readon
 }
 
 /** Chooses what counts as work for an expectation: consuming its input, the activity of its group, or else producing its output. */
-export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: RequestHistory): Work {
-  // For the kinds `baseline` and `result`, the input counts, because a filter or an aggregate may have little output, and a sink has none.
-  // In a baseline run, an application that has fetched nothing is taken to be only a producer.
-  const mayBeConsumer = expectation.kind === 'result' || fetched.length > 0
-  if ('input' in expectation && expectation.input !== undefined && mayBeConsumer) {
-    const topic = nameHash(expectation.input)
-    return toWork(
-      `consumed # of ${expectation.input}`,
-      fetched.filter(it => it.topic === topic),
-    )
+export function findWork(expectation: Expectation, history: RequestHistory): Work {
+  // A `baseline` run records the application's result without faults, and a `result` run is compared with it. For both, the input counts,
+  // because a filter or an aggregate may have little output, and a sink has none.
+  if ((expectation.kind === 'baseline' || expectation.kind === 'result') && expectation.input !== undefined) {
+    const isOnlyProducer = expectation.kind === 'baseline' && history.fetched.length === 0
+    if (!isOnlyProducer) return findTopicConsumption(expectation.input, history)
   }
-  if ('group' in expectation) {
-    const group = nameHash(expectation.group)
-    const groupCommits = commits.filter(it => it.group === group)
-    // This kind checks that no offset is committed before its output was written, so it needs commits in the input topic, `from`.
-    if (expectation.kind === 'committed-early')
-      return toWork(
-        `committed # of ${expectation.from}`,
-        groupCommits.filter(it => it.topic === nameHash(expectation.from)),
-      )
-    const topics = new Set([...groupCommits, ...assignments.filter(it => it.group === group)].map(it => it.topic))
-    return toWork(
-      `consumed # in the group ${expectation.group}`,
-      fetched.filter(it => topics.has(it.topic)),
-    )
-  }
-  // `to` is a single output topic. If an expectation names no topics, all of them count.
-  const topics = 'to' in expectation ? [expectation.to] : expectation.topics
-  const hashes = topics && new Set(topics.map(nameHash))
-  const outputs = produced.filter(it => isApplicationOutput(it) && (hashes === undefined || hashes.has(it.topic)))
-  return toWork(
-    `produced #${topics === undefined ? '' : ` to ${formatFullList(topics)}`}`,
-    outputs.map(({ atMs }) => ({ atMs, count: 1 })),
-  )
+  // This kind checks that no offset is committed before its output was written, so it needs commits in the input topic, `from`.
+  if (expectation.kind === 'committed-early') return findCommits(expectation.group, expectation.from, history)
+  if ('group' in expectation) return findGroupConsumption(expectation.group, history)
+  // The remaining kinds have either a single output topic, `to`, or a list of topics.
+  return findOutput('to' in expectation ? [expectation.to] : expectation.topics, history)
+}
+
+function findTopicConsumption(topic: string, { fetched }: RequestHistory): Work {
+  const topicHash = nameHash(topic)
+  const fetches = fetched.filter(it => it.topic === topicHash)
+  return toWork(`consumed # of ${topic}`, fetches)
+}
+
+function findCommits(group: string, topic: string, { commits }: RequestHistory): Work {
+  const groupHash = nameHash(group)
+  const topicHash = nameHash(topic)
+  const matchingCommits = commits.filter(it => it.group === groupHash && it.topic === topicHash)
+  return toWork(`committed # of ${topic}`, matchingCommits)
+}
+
+/** A Fetch request names no group. So this counts the fetches from every topic that the group has committed in or was assigned. */
+function findGroupConsumption(group: string, { fetched, commits, assignments }: RequestHistory): Work {
+  const groupHash = nameHash(group)
+  const groupEvents = [...commits, ...assignments].filter(it => it.group === groupHash)
+  const topicHashes = new Set(groupEvents.map(it => it.topic))
+  const fetches = fetched.filter(it => topicHashes.has(it.topic))
+  return toWork(`consumed # in the group ${group}`, fetches)
+}
+
+/** If `topics` is undefined, the output to all topics counts. */
+function findOutput(topics: readonly string[] | undefined, { produced }: RequestHistory): Work {
+  const topicHashes = topics && new Set(topics.map(nameHash))
+  const outputs = produced.filter(it => isApplicationOutput(it) && (topicHashes === undefined || topicHashes.has(it.topic)))
+  const phrase = topics === undefined ? 'produced #' : `produced # to ${formatFullList(topics)}`
+  // Each of these events is a single record.
+  const records = outputs.map(({ atMs }) => ({ atMs, count: 1 }))
+  return toWork(phrase, records)
 }
 
 /** False for the scenario's own input, for rejected records, and for transactions that are aborted or still open. */
 const isApplicationOutput = (event: ClientEvent): boolean =>
   isFromApplication(event) && (hasSucceeded(event) || event.acks === 0) && isCommitted(event)
 
-/**
- * Adds the counts of work to a verdict. A pass (`met`) becomes inconclusive if any count is zero, or if a fault missed the application.
- * `pendingCount` marks a verdict that may still change, because more work may follow.
- */
+/** Adds the counts of work to a verdict. A pass (`met`) becomes inconclusive if the run has not really tested the application. */
 export function inconclusiveIfIdle(verdict: ScenarioVerdict, expectation: Expectation, evidence: Evidence): ScenarioVerdict {
-  const { history, disruptions } = evidence
-  const requiredWork = findWork(expectation, history)
+  const requiredWork = findWork(expectation, evidence.history)
   // A fault lasts from `fromMs` to `untilMs`. The undisturbed period before it began at `sinceMs`.
-  const work = disruptions.map(
-    (it): WorkView => ({
-      fault: it.sentence,
-      before: requiredWork.count(it.sinceMs, it.fromMs),
-      after: requiredWork.count(it.untilMs),
+  const workByFault = evidence.disruptions.map(
+    (fault): WorkView => ({
+      fault: fault.sentence,
+      before: requiredWork.count(fault.sinceMs, fault.fromMs),
+      after: requiredWork.count(fault.untilMs),
     }),
   )
-  const counts = { work, records: requiredWork.count(0) }
-  if (verdict.state !== 'met') return { ...verdict, ...counts }
-  const noWorkText = `The application ${requiredWork.phrase.replace('#', 'no records')}`
-  if (counts.records === 0) return { ...inconclusive(`${noWorkText}.`), ...counts, pendingCount: 1 }
-  const miss = disruptions.map(it => it.miss ?? findMiss(it, evidence)).find(it => it !== undefined)
-  if (miss !== undefined) return { ...inconclusive(miss), ...counts }
-  // A fault that is triggered by the application's very first request (`isFirst`) needs no work before it.
-  const idleBefore = work.find((it, index) => it.before === 0 && disruptions[index]?.planned?.trigger?.isFirst !== true)
-  if (idleBefore !== undefined) return { ...inconclusive(`${noWorkText} before this fault: ${idleBefore.fault}`), ...counts }
-  const idleAfter = work.find(it => it.after === 0)
-  if (idleAfter !== undefined)
-    return { ...inconclusive(`${noWorkText} after this fault: ${idleAfter.fault}`), ...counts, pendingCount: 1 }
-  return { ...verdict, ...counts }
+  const counts = { work: workByFault, records: requiredWork.count(0) }
+  const inconclusiveVerdict = verdict.state === 'met' ? findInconclusiveVerdict(requiredWork, counts, evidence) : undefined
+  return { ...(inconclusiveVerdict ?? verdict), ...counts }
+}
+
+/**
+ * Returns an inconclusive verdict if the application did no work at all, was missed by a fault, or did no work before or after a fault.
+ * The verdict is provisional if later work could still change it.
+ */
+function findInconclusiveVerdict(
+  { phrase }: Work,
+  { work: workByFault, records: totalRecords }: { readonly work: readonly WorkView[]; readonly records: number },
+  evidence: Evidence,
+): ScenarioVerdict | undefined {
+  const { disruptions } = evidence
+  const noWorkText = `The application ${phrase.replace('#', 'no records')}`
+  if (totalRecords === 0) return provisional(inconclusive(`${noWorkText}.`))
+
+  // A fault already has `miss` if it was seen to miss the application during the run.
+  const missText = disruptions.map(it => it.miss ?? findMiss(it, evidence)).find(it => it !== undefined)
+  if (missText !== undefined) return inconclusive(missText)
+
+  // A fault that is triggered by the application's very first request needs no work before it.
+  const isTriggeredByFirstRequest = (faultIndex: number) => disruptions[faultIndex]?.planned?.trigger?.isFirst === true
+  const idleBefore = workByFault.find((it, faultIndex) => it.before === 0 && !isTriggeredByFirstRequest(faultIndex))
+  if (idleBefore !== undefined) return inconclusive(`${noWorkText} before this fault: ${idleBefore.fault}`)
+
+  const idleAfter = workByFault.find(it => it.after === 0)
+  if (idleAfter !== undefined) return provisional(inconclusive(`${noWorkText} after this fault: ${idleAfter.fault}`))
+  return undefined
 }
 
 /** Returns an explanation if a fault on a broker missed the application, because the application did not depend on that broker. */
@@ -98,7 +121,7 @@ function findMiss(disruption: Disruption, { history, logs }: Evidence): string |
   const { broker, follower: followerFault, cut: networkCut, topic } = planned?.fault ?? {}
   if (broker === undefined) return undefined
   // A fault that names no topic affects every topic with a replica on the broker.
-  const affectedLogs = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
+  const affectedLogs = logs.filter(it => it.replicas.includes(broker) && (topic === undefined || it.topic === topic))
   const affectedTopics = new Set(affectedLogs.map(it => nameHash(it.topic)))
   const isInAffectedTopic = (event: ClientEvent) => affectedTopics.has(event.topic)
   if (followerFault !== undefined) {

@@ -1,3 +1,5 @@
+// Reads the `server.properties` of a broker that the CLI starts. Our broker is more lenient than Apache Kafka, so this file adds Kafka's
+// own checks. In our container image, it also drops the properties that are side effects of configuring by environment variables.
 import { hostname } from 'node:os'
 import { coordinatorSettings } from '../../../../broker-core/broker/cluster/coordinator-settings.ts'
 import {
@@ -74,24 +76,37 @@ export function serverConfig(properties: ServerProperties, warn: (message: strin
 
 /**
  * Docker Compose gives a variable an empty value when `${NAME}` is not set. So if an empty value is rejected in the image, this removes
- * its line and tries again. Security settings are never removed.
+ * its line and tries again.
  */
 function buildImageConfig(text: string, properties: ServerProperties, warn: (message: string) => void): BrokerConfig {
+  // Warnings are held back, and printed only if this is the last attempt, because another attempt would repeat them.
   const warnings: string[] = []
+  const printWarnings = () => warnings.forEach(message => warn(message))
+  let config: BrokerConfig
   try {
-    return buildCheckedConfig(text, properties, message => warnings.push(message), hostname())
+    config = buildCheckedConfig(text, properties, message => warnings.push(message), hostname())
   } catch (error) {
-    const rejectedNames = error instanceof ConfigError ? error.problems.map(({ name }) => name) : []
     const lines = text.split('\n')
-    const emptyName = rejectedNames.find(name => lines.includes(`${name}=`) && !/ssl\.|sasl\.|security\./.test(name))
-    if (emptyName === undefined) throw error
-    // Discard the warnings of this attempt, because the next attempt repeats them.
-    warnings.length = 0
+    const emptyName = findRemovableProperty(error, lines)
+    if (emptyName === undefined) {
+      printWarnings()
+      throw error
+    }
     warn(`${emptyName} is empty and ignored`)
-    return buildImageConfig(lines.map(line => (line === `${emptyName}=` ? '' : line)).join('\n'), properties, warn)
-  } finally {
-    for (const message of warnings) warn(message)
+    // The line is left blank, so that error messages still have the right line numbers.
+    const textWithoutProperty = lines.map(line => (line === `${emptyName}=` ? '' : line)).join('\n')
+    return buildImageConfig(textWithoutProperty, properties, warn)
   }
+  printWarnings()
+  return config
+}
+
+const securityProperty = /ssl\.|sasl\.|security\./
+
+/** Returns the first property that the error rejects and that has an empty value. Security settings are never removed. */
+function findRemovableProperty(error: unknown, lines: readonly string[]): string | undefined {
+  const rejectedNames = error instanceof ConfigError ? error.problems.map(({ name }) => name) : []
+  return rejectedNames.find(name => lines.includes(`${name}=`) && !securityProperty.test(name))
 }
 
 /** Builds the configuration, or throws all its problems in one ConfigError. `containerName` is the host name, if running in the image. */
@@ -101,30 +116,41 @@ function buildCheckedConfig(
   warn: (message: string) => void,
   containerName?: string,
 ): BrokerConfig {
-  const lines = parsePropertyLines(text)
-  if (containerName !== undefined) for (const name of lines.keys()) if (imageScriptProperty.test(name)) lines.delete(name)
-  const fileEntries = [...lines].map(([name, { value }]) => [name, value] as const)
+  const linesByName = parsePropertyLines(text)
+  const isImage = containerName !== undefined
+  if (isImage) for (const name of linesByName.keys()) if (imageScriptProperty.test(name)) linesByName.delete(name)
+  const fileEntries = [...linesByName].map(([name, { value }]) => [name, value] as const)
   const values = new Map([...fileEntries, ...Object.entries(overrides)])
   const locateSetting = (name: string): string => {
     if (Object.hasOwn(overrides, name)) return `--override ${name}`
-    const line = lines.get(name)?.line
+    const line = linesByName.get(name)?.line
     return line === undefined ? file : `${file}:${line}`
   }
+  const createError = (problems: readonly ConfigProblem[]) =>
+    new ConfigError(problems.map(({ name, message }) => `${locateSetting(name)}: ${message}`).join('\n'), problems)
+
+  // Problems have two sources. What only Kafka would reject is collected in `kafkaProblems`. What our broker rejects is thrown.
   const kafkaProblems = findKafkaProblems(values)
+  const addKafkaProblem = (problem: ConfigProblem) => kafkaProblems.push(problem)
+  let config: BrokerConfig
   try {
     const valuesWithLogins = new Map([...values, ...loginsOfJaasFile(values, io, warn)])
-    // The callback receives further values that our broker would accept but Kafka rejects.
-    const config = brokerConfig(valuesWithLogins, warn, problem => kafkaProblems.push(problem), containerName)
+    config = brokerConfig(valuesWithLogins, warn, addKafkaProblem, containerName)
     // This call only validates the coordinators' settings: it throws ConfigError for an unknown assignor, for example.
     if (config.isBroker) coordinatorSettings(config)
-    // The message is empty because the `catch` block writes it.
-    if (kafkaProblems.length > 0) throw new ConfigError('', kafkaProblems)
-    return config
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    const isNew = ({ name }: ConfigProblem) => !kafkaProblems.some(other => other.name === name)
-    const problems = [...kafkaProblems, ...error.problems.filter(isNew)]
-    const messages = problems.map(({ name, message }) => `${locateSetting(name)}: ${message}`)
-    throw new ConfigError(messages.length === 0 ? `${file}: ${error.message}` : messages.join('\n'), problems)
+    const problems = mergeProblems(kafkaProblems, error.problems)
+    if (problems.length > 0) throw createError(problems)
+    // The error is not about any particular property.
+    throw new ConfigError(`${file}: ${error.message}`)
   }
+  if (kafkaProblems.length > 0) throw createError(kafkaProblems)
+  return config
+}
+
+/** If both lists have a problem with the same property, only Kafka's wording is kept. */
+function mergeProblems(kafkaProblems: readonly ConfigProblem[], brokerProblems: readonly ConfigProblem[]): ConfigProblem[] {
+  const reportedNames = new Set(kafkaProblems.map(it => it.name))
+  return [...kafkaProblems, ...brokerProblems.filter(it => !reportedNames.has(it.name))]
 }

@@ -24,31 +24,32 @@ type ConsumerLabHandlers = Pick<Handlers, 'labs.consumer' | 'labs.consumerAct'>
 
 /** Each run creates a topic, produces to it, and starts members that consume it. */
 export function consumerLabHandlers(labRunner: LabRoom, limits: GroupLimits = defaultLimits): ConsumerLabHandlers {
+  /** The group to which the user's actions apply. Only one lab runs at a time: a new run cancels the previous one. */
   let runningGroup: LabGroup | undefined
   let runCount = 0
   async function* run(settings: ConsumerLabSettings, tools: RunTools): AsyncGenerator<ConsumerLabItem, void> {
     runCount += 1
     const groupId = `${topic}-${runCount}`
-    const group = await openGroup(
-      settings,
-      settings.isStatic ? { ...limits, sessionMs: staticSessionMs } : limits,
-      tools,
-      groupId,
-    )
+    const groupLimits = settings.isStatic ? { ...limits, sessionMs: staticSessionMs } : limits
+    const group = await createTopicAndGroup(settings, groupLimits, tools, groupId)
     runningGroup = group
+    // Two loops run in the background until the signal aborts: one produces records, and the other watches for members that are gone.
+    // An error of the producer is kept, so that the loop below can throw it to the UI.
     const records = new NumberedRecords(settings.partitions)
-    const producing = records.write(tools.producer(), topic, tools.signal)
+    const producing = records.produce(tools.producer(), topic, tools.signal)
     const producerFailure = { error: undefined as unknown }
     producing.catch((error: unknown) => (producerFailure.error = error))
-    void followMembers(group, groupId, tools)
+    void watchStoppedMembers(group, groupId, tools)
     try {
       while (!tools.signal.aborted) {
         if (producerFailure.error !== undefined) throw producerFailure.error
+        // `next` returns the current members and partitions, and the events since its previous call.
         const labState = group.next(records.counts)
         yield labState
         await sleep(updateIntervalMs, undefined, { signal: tools.signal })
       }
     } finally {
+      // A newer run may have replaced the group already.
       if (runningGroup === group) runningGroup = undefined
       group.end()
     }
@@ -63,7 +64,7 @@ export function consumerLabHandlers(labRunner: LabRoom, limits: GroupLimits = de
   }
 }
 
-async function openGroup(
+async function createTopicAndGroup(
   settings: ConsumerLabSettings,
   limits: GroupLimits,
   { admin, bootstrap }: RunTools,
@@ -80,8 +81,11 @@ async function openGroup(
 
 const memberPollIntervalMs = 250
 
-/** A ghost is a member that has stopped, but that the coordinator may still list. While there are any, this polls the group's members. */
-async function followMembers(group: LabGroup, groupId: string, { admin, signal }: RunTools): Promise<void> {
+/**
+ * A *ghost* is a member that has stopped, but that the coordinator may still list. While there are any, this polls the group's members, so
+ * that the lab can show when the coordinator removes them.
+ */
+async function watchStoppedMembers(group: LabGroup, groupId: string, { admin, signal }: RunTools): Promise<void> {
   while (!signal.aborted) {
     if (group.hasGhosts) {
       const description = await admin.describeConsumerGroup(groupId).catch(() => undefined)
@@ -93,7 +97,7 @@ async function followMembers(group: LabGroup, groupId: string, { admin, signal }
 
 const produceIntervalMs = 250
 
-/** Writes one record to each partition every quarter of a second. Records are numbered from 0 within their partition. */
+/** Produces one record to each partition every quarter of a second. Records are numbered from 0 within their partition. */
 class NumberedRecords {
   readonly #counts: number[]
 
@@ -101,16 +105,17 @@ class NumberedRecords {
     this.#counts = Array.from({ length: partitions }, () => 0)
   }
 
+  /** The number of acknowledged records, by partition. */
   get counts(): readonly number[] {
     return this.#counts
   }
 
   /** Awaits the acknowledgements before each new round, so that records do not pile up. Stops when the signal aborts. */
-  async write(producer: Producer<string, string>, topic: string, signal: AbortSignal): Promise<void> {
+  async produce(producer: Producer<string, string>, topic: string, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const sent = this.#counts.map(async (number, partition) => {
-        await producer.send({ topic, partition, value: String(number) })
-        this.#counts[partition] = number + 1
+      const sent = this.#counts.map(async (recordNumber, partition) => {
+        await producer.send({ topic, partition, value: String(recordNumber) })
+        this.#counts[partition] = recordNumber + 1
       })
       await Promise.all([...sent, sleep(produceIntervalMs)])
     }

@@ -1,8 +1,5 @@
 // Finds out which format a topic's keys and values have, before a record is produced to it. The evidence is a sample of its records and
 // its subjects in the registry. Example: if the sampled values have Confluent's prefix with an Avro schema, new values should have it too.
-// - A "part" is the key or the value of a record.
-// - A "framing" is the prefix or header by which a part names its schema. An "envelope" is a framing whose schema has been looked up.
-// - A "decoding" is the pair of decoders for a topic's keys and values. The decoder `auto` detects the format of each record.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { once, type Once } from '../../../base/once.ts'
@@ -19,6 +16,7 @@ import { SampleDecodings } from './sample-decodings.ts'
 import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
 import { recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
 
+/** A part of a record. Keys and values are examined separately, because their formats may differ. */
 type Part = 'key' | 'value'
 /** The sample consists of "windows": runs of consecutive records from several positions in the topic, oldest first. */
 type Windows = readonly (readonly WrittenBytes[])[]
@@ -32,7 +30,7 @@ export interface WriteTarget {
   readonly registry: HttpAddress | null
   /** Where schemas are looked up. Default: only in the registry. */
   readonly schemas?: SchemaSources
-  /** Default: `newDecoding`. */
+  /** Creates a decoding, which is the pair of decoders for a topic's keys and values. Default: `newDecoding`. */
   readonly createDecoding?: (choice: DecodingChoice) => Decoding
   /** Default: `readWriteSample`. */
   readonly readSample?: () => Promise<Windows>
@@ -48,7 +46,10 @@ export interface RecordOrigin {
 export interface PartUsage {
   /** The usual format, which is that of most sampled parts. Its kind is `framed` if they have schema ids, and `json` for plain JSON. */
   readonly expected: UsualFormat
-  /** The formats of the newest parts in each window of the sample. If schema ids are expected, parts without one are left out. */
+  /**
+   * The formats of the newest parts in each window of the sample. Those with a schema id have the kind `envelope`. If schema ids are
+   * expected, all others are left out.
+   */
   readonly windows: readonly (readonly PartFormat[])[]
   /** The most frequent format among the recent records, represented by the newest part that has it. */
   readonly mostFrequent: PartFormat | undefined
@@ -69,7 +70,7 @@ export class TopicUsage {
   readonly schemas: SchemaSources
   /** True if the records could not be read, although the topic may have some. */
   hasSamplingFailed = false
-  /** Returns the decoding that checks the records which are about to be written. Its decoders are chosen automatically. */
+  /** Returns the decoding that checks the records which are about to be written. It detects each record's format automatically. */
   readonly openDecoding: Once<Decoding>
   readonly #readSample = once(() => this.#readWindows())
   readonly #decodings: SampleDecodings
@@ -102,7 +103,10 @@ export class TopicUsage {
     return (await this.#listRecent('value')).length === 0
   }
 
-  /** Lists the framings of the recent parts, judging by their bytes and headers alone. Sends no request to the registry. */
+  /**
+   * Lists the framings of the recent parts. A *framing* is the prefix or header by which a part names its schema. It is found in the record
+   * itself, so this sends no request to the registry.
+   */
   async listRecentFramings(part: Part): Promise<{ readonly framings: readonly Framing[]; readonly usesRegistry: boolean }> {
     const records = await this.#listRecent(part)
     const framings = records.flatMap(record => findUsedFraming(this.origin, part, record) ?? [])
@@ -117,8 +121,9 @@ export class TopicUsage {
   }
 
   /**
-   * Lists the envelopes of the sampled parts that match their schema, from up to `perWindow` records per window. Those with the most
-   * frequent format come first. Otherwise, the order is newest first.
+   * Lists the envelopes of the sampled parts that match their schema. An *envelope* is a framing whose schema has been looked up. Those
+   * with the most frequent format come first, and otherwise the newest do. Up to `perWindow` records of each window are decoded with
+   * `decoder`, which is `auto` to detect the format of each record.
    */
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
     const { isMostlyText, mostFrequent } = await this.describe(part)
@@ -157,7 +162,8 @@ export class TopicUsage {
   /** Returns the newest `recentRecords` records in which the part is not null, or all those of the last window if it has more. */
   async #listRecent(part: Part): Promise<readonly WrittenBytes[]> {
     const windows = (await this.#readSample()).map(window => window.filter(record => record[part] !== null))
-    return windows.flat().slice(-Math.max(recentRecords, windows.at(-1)?.length ?? 0))
+    const newestWindowSize = windows.at(-1)?.length ?? 0
+    return windows.flat().slice(-Math.max(recentRecords, newestWindowSize))
   }
 
   /** Returns no windows if the topic cannot be read: the user may only be allowed to write to it, or it may not exist yet. */
@@ -166,7 +172,8 @@ export class TopicUsage {
     try {
       return await readSample()
     } catch (error) {
-      this.hasSamplingFailed = !(error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION')
+      const isTopicMissing = error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'
+      this.hasSamplingFailed = !isTopicMissing
       return []
     }
   }
@@ -179,6 +186,7 @@ export class TopicUsage {
     const lookup = getSubjectLookup(client)
     const outageProblem = lookup.findRecentOutage()
     if (outageProblem === undefined) return await lookup.read(registry, name)
+    // The registry has failed recently. Waiting for it again is only worthwhile if the new records may need a schema.
     const mayUseRegistry = (await this.isEmpty()) || (await this.listRecentFramings(part)).usesRegistry
     if (mayUseRegistry) return await lookup.read(registry, name)
     // This checks in the background whether the registry is back.

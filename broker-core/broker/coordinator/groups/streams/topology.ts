@@ -49,7 +49,8 @@ export function findConsumingSubtopology(topology: Topology | undefined, topic: 
 }
 
 /**
- * Sorts upstream subtopologies first, which is how Kafka Streams numbers them. The ids are strings, so their lengths are compared first.
+ * Sorts the subtopologies by number, which puts upstream ones first, because Kafka Streams numbers them in that order. The numbers are
+ * strings, so their lengths are compared first: `9` comes before `10`.
  */
 export const sortSubtopologies = ({ subtopologies }: Topology): Subtopology[] =>
   subtopologies.toSorted(({ subtopologyId: a }, { subtopologyId: b }) => a.length - b.length || (a < b ? -1 : 1))
@@ -66,17 +67,27 @@ export function summarize(items: Iterable<string>): string {
 /** STR-03: derives the partition counts of internal topics and the number of tasks from the topics that exist. */
 export function resolveTopology(topology: Topology, findExistingCount: PartitionCountLookup): ResolvedTopology {
   const declared = sortSubtopologies(topology)
+  // Step 1: the counts are derived from the source topics, so all of those must exist.
   const sources = new Set(declared.flatMap(it => it.sourceTopics))
   const missingSources = [...sources].filter(name => findExistingCount(name) === undefined).sort()
   if (missingSources.length > 0) return failWith('MISSING_SOURCE_TOPICS', `Missing source topics: ${summarize(missingSources)}.`)
+
+  // Step 2: each repartition topic gets a count from the topics upstream of it.
   const repartitionCounts = deriveRepartitionCounts(declared, findExistingCount)
-  const underived = declared.flatMap(it => it.repartitionSourceTopics.map(nameOf)).filter(name => !repartitionCounts.has(name))
-  if (underived.length > 0) return failWith('INVALID', `No source topic leads to the repartition topics ${summarize(underived)}.`)
+  const repartitionTopics = declared.flatMap(it => it.repartitionSourceTopics.map(nameOf))
+  const unreachable = repartitionTopics.filter(name => !repartitionCounts.has(name))
+  if (unreachable.length > 0)
+    return failWith('INVALID', `No source topic leads to the repartition topics ${summarize(unreachable)}.`)
+
+  // Step 3: joined topics need equal counts, which may change `repartitionCounts`.
+  // From here on, a topic has its count in the cluster if it exists, and otherwise the count with which it would be created.
   const countOf = (name: string): number => findExistingCount(name) ?? repartitionCounts.get(name) ?? 0
   for (const subtopology of declared) {
     const mismatch = enforceCopartitioning(subtopology, repartitionCounts, countOf)
     if (mismatch !== undefined) return failWith('INCORRECTLY_PARTITIONED_TOPICS', mismatch)
   }
+
+  // Step 4: a subtopology has one task for each partition of its largest input, and its changelogs have one partition for each task.
   const subtopologies = declared.map((subtopology): ResolvedSubtopology => {
     const taskCount = findMax(listInputTopics(subtopology).map(countOf))
     return {
@@ -106,8 +117,8 @@ function deriveRepartitionCounts(
   subtopologies: readonly Subtopology[],
   findExistingCount: PartitionCountLookup,
 ): Map<string, number> {
-  const fixed = subtopologies.flatMap(it => it.repartitionSourceTopics).filter(it => it.partitions > 0)
-  const repartitionCounts = new Map(fixed.map(it => [it.name, it.partitions]))
+  const topicsWithDeclaredCount = subtopologies.flatMap(it => it.repartitionSourceTopics).filter(it => it.partitions > 0)
+  const repartitionCounts = new Map(topicsWithDeclaredCount.map(it => [it.name, it.partitions]))
   // Each pass resolves the subtopologies that have an input with a known count. That can make the inputs of others known.
   let waiting = subtopologies
   for (;;) {
@@ -153,8 +164,10 @@ function enforceCopartitioning(
     // A copartition group lists the topics of one join, as indexes into the subtopology's lists of topics.
     const repartitioned = group.repartitionSourceTopics.flatMap(index => subtopology.repartitionSourceTopics[index] ?? [])
     const sources = group.sourceTopics.flatMap(index => subtopology.sourceTopics[index] ?? [])
+    // The coordinator cannot choose the count of a source topic, or of a repartition topic that is declared with one.
     const fixed = [...sources, ...repartitioned.filter(it => it.partitions > 0).map(nameOf)]
-    if (new Set(fixed.map(countOf)).size > 1) {
+    const distinctFixedCounts = new Set(fixed.map(countOf))
+    if (distinctFixedCounts.size > 1) {
       const shown = fixed.sort().map(name => `${name} has ${countOf(name)}`)
       return `Joined topics need the same number of partitions, but ${summarize(shown)}.`
     }
@@ -175,7 +188,11 @@ function checkInternalTopics(
   const taskCount = subtopologies.reduce((sum, it) => sum + it.taskCount, 0)
   if (taskCount > tasksMax) return failWith('INVALID', `The topology has ${taskCount} tasks, and the limit is ${tasksMax}.`)
   const internal = subtopologies.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics])
-  const mismatched = internal.find(({ name, partitions }) => (findExistingCount(name) ?? partitions) !== partitions)
+  const existsWithOtherCount = ({ name, partitions }: InternalTopic): boolean => {
+    const existingCount = findExistingCount(name)
+    return existingCount !== undefined && existingCount !== partitions
+  }
+  const mismatched = internal.find(existsWithOtherCount)
   if (mismatched !== undefined) {
     const detail = `The internal topic ${mismatched.name} has ${findExistingCount(mismatched.name)} partitions, but needs ${mismatched.partitions}.`
     return failWith('INCORRECTLY_PARTITIONED_TOPICS', detail)
