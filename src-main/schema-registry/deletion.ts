@@ -9,33 +9,43 @@ import type { RegistryView } from './storage/registry-state.ts'
 import type { RegistryDecision } from './storage/schema-writer.ts'
 import { contextOfSubject } from './subject-name.ts'
 
-/** Soft-deleted schemas can still be read by id; permanently deleted ones cannot. */
+/** Returns the numbers of the deleted versions. Soft-deleted schemas can still be read by id; permanently deleted ones cannot. */
 export function deleteSubject(state: RegistryView, subject: string, isPermanent: boolean): RegistryDecision<readonly number[]> {
-  const allVersions = state.versionsOf(subject)
-  const activeVersions = allVersions.filter(it => !it.isDeleted)
-  if (allVersions.length === 0) throw subjectNotFound(subject)
-  if (!isPermanent && activeVersions.length === 0)
+  if (state.versionsOf(subject).length === 0) throw subjectNotFound(subject)
+  return isPermanent ? deleteSubjectPermanently(state, subject) : softDeleteSubject(state, subject)
+}
+
+function softDeleteSubject(state: RegistryView, subject: string): RegistryDecision<readonly number[]> {
+  const activeVersions = state.versionsOf(subject).filter(it => !it.isDeleted)
+  if (activeVersions.length === 0)
     throw new RegistryError(
       registryCodes.subjectSoftDeleted,
       `Subject '${subject}' was soft deleted. Set permanent=true to delete permanently`,
     )
   checkWritable(state, subject)
   if (isAssociated(state, subject)) throw subjectIsAssociated(subject)
-  if (isPermanent) {
-    const changes = purgeSubject(state, subject)
-    if (activeVersions.length > 0)
-      throw new RegistryError(
-        registryCodes.subjectNotSoftDeleted,
-        `Subject '${subject}' was not deleted first before being permanently deleted`,
-      )
-    return { changes, result: allVersions.map(it => it.version) }
-  }
+  const isPermanent = false
+  // References within the subject don't count, because all its versions are deleted together.
   for (const version of activeVersions) checkUnused(state, version, isPermanent, it => it.subject !== subject)
   const upTo = activeVersions.at(-1)?.version ?? 0
   return { changes: [{ kind: 'subject deleted', subject, upTo }], result: activeVersions.map(it => it.version) }
 }
 
-/** Permanently removes a subject and its settings. Its versions may reference each other, but no other subject may reference them. */
+function deleteSubjectPermanently(state: RegistryView, subject: string): RegistryDecision<readonly number[]> {
+  const allVersions = state.versionsOf(subject)
+  checkWritable(state, subject)
+  if (isAssociated(state, subject)) throw subjectIsAssociated(subject)
+  // This only computes the changes. It throws if the subject is referenced, and that error takes precedence over the next one.
+  const changes = purgeSubject(state, subject)
+  if (allVersions.some(it => !it.isDeleted))
+    throw new RegistryError(
+      registryCodes.subjectNotSoftDeleted,
+      `Subject '${subject}' was not deleted first before being permanently deleted`,
+    )
+  return { changes, result: allVersions.map(it => it.version) }
+}
+
+/** Returns the changes that permanently remove a subject and its settings. Throws if another subject references one of its versions. */
 export function purgeSubject(state: RegistryView, subject: string): readonly RegistryChange[] {
   const allVersions = state.versionsOf(subject)
   const isPermanent = true
@@ -53,22 +63,36 @@ export function deleteVersion(
   isPermanent: boolean,
 ): RegistryDecision<number> {
   const version = findVersionToDelete(state, subject, requested)
-  const name = `Subject '${subject}' Version ${version.version}`
-  if (!isPermanent && version.isDeleted)
+  return isPermanent ? deleteVersionPermanently(state, subject, version) : softDeleteVersion(state, subject, version)
+}
+
+const describeVersion = (subject: string, { version }: StoredVersion): string => `Subject '${subject}' Version ${version}`
+
+function softDeleteVersion(state: RegistryView, subject: string, version: StoredVersion): RegistryDecision<number> {
+  if (version.isDeleted)
     throw new RegistryError(
       registryCodes.versionSoftDeleted,
-      `${name} was soft deleted. Set permanent=true to delete permanently`,
+      `${describeVersion(subject, version)} was soft deleted. Set permanent=true to delete permanently`,
     )
   checkWritable(state, subject)
+  const isPermanent = false
   checkUnused(state, version, isPermanent)
-  if (isAssociated(state, subject)) {
-    if (isPermanent) throw subjectIsAssociated(subject)
-    const isLastActiveVersion = state.versionsOf(subject).every(it => it === version || it.isDeleted)
-    if (isLastActiveVersion) throw noActiveVersion(subject)
-  }
-  if (!isPermanent) return { changes: [{ kind: 'version', version: { ...version, isDeleted: true } }], result: version.version }
+  const isLastActiveVersion = state.versionsOf(subject).every(it => it === version || it.isDeleted)
+  if (isLastActiveVersion && isAssociated(state, subject)) throw noActiveVersion(subject)
+  return { changes: [{ kind: 'version', version: { ...version, isDeleted: true } }], result: version.version }
+}
+
+/** The subject's settings are removed together with its last version. */
+function deleteVersionPermanently(state: RegistryView, subject: string, version: StoredVersion): RegistryDecision<number> {
+  checkWritable(state, subject)
+  const isPermanent = true
+  checkUnused(state, version, isPermanent)
+  if (isAssociated(state, subject)) throw subjectIsAssociated(subject)
   if (!version.isDeleted)
-    throw new RegistryError(registryCodes.versionNotSoftDeleted, `${name} was not deleted first before being permanently deleted`)
+    throw new RegistryError(
+      registryCodes.versionNotSoftDeleted,
+      `${describeVersion(subject, version)} was not deleted first before being permanently deleted`,
+    )
   const isOnlyVersion = state.versionsOf(subject).length === 1
   const changes = [...removals(state, [version]), ...(isOnlyVersion ? listSettingRemovals(state, subject) : [])]
   return { changes, result: version.version }

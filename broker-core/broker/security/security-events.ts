@@ -48,62 +48,75 @@ export interface SecurityLog extends SecurityEvents {
   listenerChanged(listener: string): void
 }
 
+/** The same event is logged only once in a window of this length. */
+const windowMs = 10_000
 /** Silent connections are reported once there are this many within one `windowMs`. */
 const silentConnectionsMin = 20
 const listenerChangeGraceMs = 500
 
 export function securityLog(logger: Logger, clock: Clock, traffic: Traffic): SecurityLog {
-  // A warning is marked as expected if it has been logged before, or if a fault has been injected.
-  const logWarning = createRateLimitedLog(clock, (event, fields, isNew) =>
-    logger.write('warn', event, { ...fields, ...(isNew && !log.hasFault ? {} : { expected: true }) }),
-  )
-  const logInfo = createRateLimitedLog(clock, (event, fields) => logger.write('info', event, fields))
   const clients = traffic.signIns
   const listenerChangedAtMs = new Map<string, number>()
   let silentConnections = { count: 0, sinceMs: Number.NEGATIVE_INFINITY }
+  const log: SecurityLog = {
+    clients,
+    hasFault: false,
+    hasFaultyCertificate: false,
+    signInRefused: reportFailedAuthentication,
+    signedIn: (peer, clientId) => traffic.signedIn(peer, clientId),
+    operationRefused: reportDeniedOperation,
+    stayedSilent: countSilentConnection,
+    listenerChanged: listener => void listenerChangedAtMs.set(listener, clock.monotonicMs()),
+  }
+  const logWarning = createRateLimitedLog(clock, (event, fields, isNew) => {
+    // The app shows an expected warning in its timeline, but does not notify the user of it.
+    const isExpected = !isNew || log.hasFault
+    logger.write('warn', event, isExpected ? { ...fields, expected: true } : { ...fields })
+  })
+  const logInfo = createRateLimitedLog(clock, (event, fields) => logger.write('info', event, fields))
 
-  function signInRefused(event: FailedAuthentication): void {
+  function hasJustChanged(listener: string): boolean {
+    const changedAtMs = listenerChangedAtMs.get(listener) ?? Number.NEGATIVE_INFINITY
+    return clock.monotonicMs() < changedAtMs + listenerChangeGraceMs
+  }
+
+  function reportFailedAuthentication(event: FailedAuthentication): void {
     const { client, clientId, listener, mechanism, reason, user } = event
-    if (clock.monotonicMs() < (listenerChangedAtMs.get(listener) ?? Number.NEGATIVE_INFINITY) + listenerChangeGraceMs) return
+    if (hasJustChanged(listener)) return
     const host = hostOf(client)
+    // A client that sends HTTP has not failed to authenticate. It has connected to the wrong port, which is counted separately.
     if (reason === speaksHttp) return traffic.wrongPorts.sentHttp(host, clock.nowMs())
-    if (reason.startsWith(closedDuringHandshake) && !log.hasFaultyCertificate) {
+    // Healthy clients abandon TLS handshakes too, so that is no reason for a warning, unless the certificate is known to be bad.
+    const mayBeHarmless = reason.startsWith(closedDuringHandshake) && !log.hasFaultyCertificate
+    if (mayBeHarmless) {
       clients.abandoned(host, { listener, reason }, clock.nowMs())
       return logInfo('sign-in.abandoned', [host, listener], { client, listener, reason })
     }
     clients.refused({ host, clientId, user }, { step: 'sign-in', listener, reason }, clock.nowMs())
     logWarning('sign-in.refused', [host, listener, mechanism, user, reason], { ...event })
   }
-  const log: SecurityLog = {
-    clients,
-    hasFault: false,
-    hasFaultyCertificate: false,
-    signInRefused,
-    signedIn: (peer, clientId) => traffic.signedIn(peer, clientId),
-    operationRefused(event) {
-      const { client, clientId, operation, resource, resourceType, user } = event
-      const reason = `no permission to ${toLowerCaseWords(operation)} the ${toLowerCaseWords(resourceType)} ${resource}`
-      const refused = { host: hostOf(client), clientId, user: user.replace(/^User:/, '') }
-      clients.refused(refused, { step: 'permission', listener: '', reason }, clock.nowMs())
-      logWarning('access.refused', [refused.host, user, operation, resourceType, resource], { ...event })
-    },
-    stayedSilent(client, listener) {
-      const nowMs = clock.monotonicMs()
-      if (nowMs - silentConnections.sinceMs >= windowMs) silentConnections = { count: 0, sinceMs: nowMs }
-      silentConnections.count += 1
-      const reason = manySilentConnections
-      if (silentConnections.count >= silentConnectionsMin)
-        signInRefused({ client, clientId: '', listener, mechanism: '', user: '', reason })
-    },
-    listenerChanged: listener => void listenerChangedAtMs.set(listener, clock.monotonicMs()),
+
+  function reportDeniedOperation(event: DeniedOperation): void {
+    const { client, clientId, operation, resource, resourceType, user } = event
+    const reason = `no permission to ${toLowerCaseWords(operation)} the ${toLowerCaseWords(resourceType)} ${resource}`
+    const deniedClient = { host: hostOf(client), clientId, user: user.replace(/^User:/, '') }
+    clients.refused(deniedClient, { step: 'permission', listener: '', reason }, clock.nowMs())
+    logWarning('access.refused', [deniedClient.host, user, operation, resourceType, resource], { ...event })
   }
+
+  function countSilentConnection(client: string, listener: string): void {
+    const nowMs = clock.monotonicMs()
+    if (nowMs - silentConnections.sinceMs >= windowMs) silentConnections = { count: 0, sinceMs: nowMs }
+    silentConnections.count += 1
+    if (silentConnections.count < silentConnectionsMin) return
+    reportFailedAuthentication({ client, clientId: '', listener, mechanism: '', user: '', reason: manySilentConnections })
+  }
+
   return log
 }
 
 const toLowerCaseWords = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
 
-/** The same event is logged only once in a window of this length. */
-const windowMs = 10_000
 /** At most this many different events are logged per window. Further ones are only counted. */
 const eventsPerWindowMax = 20
 /** How many different events are remembered. When there are more, all are forgotten and count as new again. */
@@ -113,7 +126,8 @@ type Fields = Readonly<Record<string, string | number>>
 
 /**
  * Wraps `write` so that a client that keeps retrying cannot fill the log. Events with the same `identity` count as the same event. The
- * field `repeated` of an entry is the number of events that were suppressed since the previous entry.
+ * field `repeated` of an entry is the number of events that were suppressed since the previous entry. `write` is also told
+ * whether the event is logged for the first time (`isNew`).
  */
 function createRateLimitedLog(clock: Clock, write: (event: string, fields: Fields, isNew: boolean) => void) {
   let windowStartMs = Number.NEGATIVE_INFINITY

@@ -67,6 +67,8 @@ export function createDispatch(options: DispatchOptions): Dispatch {
 
   const { traffic } = options
 
+  // Once a handler has been called, its request ends in one of the next two functions. Both report the outcome to `traffic`.
+  /** Returns the error to throw, which closes the connection. */
   const recordFailure = (error: unknown, api: Api, caller: RequestOrigin, exchange: Exchange | undefined) => {
     if (exchange !== undefined) traffic?.answered(exchange, findUnsentResponse(error), noReply, closesConnection)
     return toCloseError(error, api, caller, options)
@@ -81,6 +83,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
     served,
     handle(frame, caller) {
       const decoded = decode(frame, apis)
+      // The request's entry in the activity tracking, which needs its outcome later. Undefined if the request is not tracked.
       const exchange = traffic?.requested(frame, decoded, caller)
       const range = decoded.kind === 'request' ? versionRanges.get(decoded.api.key) : undefined
       const { apiVersion, correlationId, clientId } = decoded.header
@@ -105,6 +108,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
         isInternal: caller.isInternal === true,
         access: options.accessOf?.(caller, clientId),
       }
+      // A handler may respond at once or with a promise. In both cases, either the handler or the encoding of its response may fail.
       try {
         const result = handler.handle(body, context)
         if (!(result instanceof Promise)) return encodeAndRecord(api, context, result, exchange)
@@ -128,6 +132,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
 /** A failed request with acks=0 gets no response, but the errors in its unsent response are still recorded. */
 const findUnsentResponse = (error: unknown): unknown => (error instanceof UnacknowledgedFailure ? error.response : undefined)
 
+/** Every failure closes the connection. An unexpected one is also logged, and a failed assertion also stops the broker. */
 function toCloseError(error: unknown, api: Api, caller: RequestOrigin, options: DispatchOptions): ConnectionMustClose {
   if (error instanceof ConnectionMustClose) return error
   if (error instanceof WireFormatError) return new ConnectionMustClose(`${api.name}: ${error.message}`)
@@ -162,5 +167,6 @@ function rejectUnsupportedVersion(decoded: DecodedRequest, served: readonly Serv
   }
   const apiVersionsOnly = served.filter(it => it.api.key === apiVersions.key)
   const body = { ...apiVersions.response.zero, errorCode: errorCode('UNSUPPORTED_VERSION'), apiKeys: apiKeysOf(apiVersionsOnly) }
+  // The response has version 0, which every client can read.
   return encodeResponse(apiVersions, 0, correlationId, body)
 }

@@ -64,7 +64,7 @@ type TopicData = RequestOf<typeof produce>['topicData'][number]
 type TopicResult = ResponseOf<typeof produce>['responses'][number]
 type PartitionResult = TopicResult['partitionResponses'][number]
 
-/** The table limits its memory by weight: each row weighs `rowWeight` plus its sampled records. That allows at most 5,000 rows. */
+/** The table limits its memory by the total "weight" of its rows: `rowWeight` for each, plus its sample. That allows at most 5,000 rows. */
 const weightMax = 50_000
 const rowWeight = 10
 const grownTopicsMax = 1_000
@@ -135,8 +135,8 @@ export class ProduceTracker {
     for (const { index: partition, records } of topicData.partitionData) {
       const result = topicResult && findPartitionResult(topicResult.partitionResponses, partition, position)
       position += 1
-      const code = result?.errorCode ?? 0
-      const wasAppended = code === 0 || errorsAfterAppend.includes(code)
+      const responseCode = result?.errorCode ?? 0
+      const wasAppended = responseCode === 0 || errorsAfterAppend.includes(responseCode)
       // A request has one batch for each partition (PROD-03).
       const batch = records?.chunks[0]
       if (!wasAppended || batch === undefined || batch.length < batchHeaderBytes) continue
@@ -145,11 +145,14 @@ export class ProduceTracker {
       updateOldestBatch(row, partition, result, batch, nowMs)
       // The broker discards the retries of an idempotent producer, and with acks=0 a producer does not retry.
       const canDuplicate = !row.isIdempotent && request.acks !== 0
-      if (canDuplicate) countDuplicates(row, exchange, partition, batch, code, nowMs)
+      if (canDuplicate) countDuplicates(row, exchange, partition, batch, responseCode, nowMs)
     }
   }
 
-  /** A producer mostly sends to the same topic again, so its last row is checked before a key is built. */
+  /**
+   * A producer mostly sends to the same topic again, so the last row is checked before a key is built. That shortcut only applies within
+   * the same millisecond. An older row is looked up again, as the table may have dropped it since.
+   */
   #getOrCreateRow(client: Client, topic: string, nowMs: number): ProduceRow {
     const last = this.#lastRow
     if (last?.client === client && last.topic === topic && last.lastMs === nowMs) return last
@@ -180,6 +183,7 @@ export class ProduceTracker {
   }
 }
 
+/** Remembers the batch with the oldest timestamps. Retention goes by those, so it may delete such a batch soon after it was produced. */
 function updateOldestBatch(
   row: ProduceRow,
   partition: number,
@@ -197,17 +201,20 @@ function updateOldestBatch(
   if (ageMs > ageMinMs) row.oldestBatch = { partition, offset: result?.baseOffset ?? -1, ageMs, atMs }
 }
 
-/** Counts the records that a retry has appended again. */
+/**
+ * Counts the records that a retry has appended again. A batch whose acknowledgement the producer has missed is remembered, because it will
+ * probably be retried. An acknowledged batch is checked for being such a retry.
+ */
 function countDuplicates(
   row: ProduceRow,
   exchange: Exchange,
   partition: number,
   batch: Uint8Array,
-  code: number,
+  responseCode: number,
   nowMs: number,
 ): void {
   // The producer misses the acknowledgement if it gets an error, if an injected fault withholds the response, or if it has disconnected.
-  const isUnacknowledged = code !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null
+  const isUnacknowledged = responseCode !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null
   if (isUnacknowledged) return row.retries.recordUnacknowledged(partition, batch, nowMs)
   const duplicates = row.retries.recordAcknowledged(exchange, partition, batch)
   if (duplicates > 0) row.tallies.duplicates.add(nowMs, duplicates)

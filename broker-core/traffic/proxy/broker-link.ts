@@ -20,9 +20,12 @@ import { FrameReader } from './frame-reader.ts'
 
 export const proxyClientId = 'brokerbench-proxy'
 export const responseBytesMax = 256 * 1024 * 1024
-/** The socket is destroyed if the peer has not closed its side this long after we closed ours. */
+/** The timeout of a graceful close, unrelated to the producer's `linger.ms`. A socket that is still open after this time is destroyed. */
 export const lingerMs = 30_000
 const correlationIdBytes = 4
+/** The range for the first correlation id of the proxy's own requests. It leaves room to count up within an int32. */
+const firstOwnIdMin = 2 ** 30
+const firstOwnIdChoices = 2 ** 29
 
 /** The client was too slow to read a large response, whose memory other connections were waiting for. */
 export class SlowClientEvicted extends Error {}
@@ -47,7 +50,7 @@ interface PendingRequest extends Outgoing {
 
 export type MetadataTopics = RequestOf<typeof metadata>['topics']
 
-/** Builds a request that avoids creating topics. Before v4, the protocol has no way to turn that off. */
+/** Builds a request that does not create topics. Before v4, the protocol has no way to turn that off, so the field has to stay true. */
 export const metadataRequest = (version: number, topics: MetadataTopics): RequestOf<typeof metadata> => ({
   ...metadata.request.zero,
   topics,
@@ -56,7 +59,10 @@ export const metadataRequest = (version: number, topics: MetadataTopics): Reques
 
 type LinkEnv = Pick<Env, 'timers' | 'random' | 'digest'>
 
-/** The queues need no limit here, because the client's connection limits its requests in flight. */
+/**
+ * The proxy can close the connection gracefully with `end`, or abort it with `giveUp`. However it closes, `#onClosed` rejects the pending
+ * requests. Their queues need no limit here, because the client's connection limits its requests in flight.
+ */
 export class BrokerLink {
   readonly endpoint: Endpoint
   /** Resolves when the connection has closed, with the error if it failed. */
@@ -74,14 +80,15 @@ export class BrokerLink {
   readonly #unflushed = new Set<PendingRequest>()
   /** The client's requests that are being held back. Undefined while requests are written at once. */
   #heldRequests: PendingRequest[] | undefined
-  /** Why this side has aborted the connection. */
-  #failure: Error | undefined
+  /** The reason that was given to `giveUp`. It is set before the socket has closed. */
+  #abortReason: Error | undefined
   /** Set once the connection has closed. All further requests are rejected with it. */
   #closedError: ConnectionLost | undefined
   #nextOwnId: number
-  #ranges: Promise<ApiRanges> | undefined
+  /** The API versions that the broker supports. */
+  #apiRanges: Promise<ApiRanges> | undefined
   /** The check that waits for the client to authenticate. */
-  #pendingCheck: (() => Promise<unknown>) | undefined
+  #postponedCheck: (() => Promise<unknown>) | undefined
   /** True once `end` has been called. */
   #isEnding = false
 
@@ -89,7 +96,7 @@ export class BrokerLink {
     this.endpoint = endpoint
     this.#socket = socket
     this.#env = env
-    this.firstOwnId = 2 ** 30 + Math.floor(env.random.fraction() * 2 ** 29)
+    this.firstOwnId = firstOwnIdMin + Math.floor(env.random.fraction() * firstOwnIdChoices)
     this.#nextOwnId = this.firstOwnId
     this.#reader = new FrameReader(socket, {
       budget,
@@ -133,8 +140,8 @@ export class BrokerLink {
 
   /** Sends ApiVersions, once. Every broker knows version 0, and some close the connection on newer ones. */
   apiRanges(): Promise<ApiRanges> {
-    this.#ranges ??= requestApiRanges({ call: (api, version, request) => this.#call(api, version, request) }, 0)
-    return this.#ranges
+    this.#apiRanges ??= requestApiRanges({ call: (api, version, request) => this.#call(api, version, request) }, 0)
+    return this.#apiRanges
   }
 
   /** Sends a Metadata request on the proxy's own behalf. */
@@ -149,14 +156,14 @@ export class BrokerLink {
    * the client has completed its SASL exchange.
    */
   checkAfterAuthentication(check: () => Promise<unknown>): void {
-    this.#pendingCheck = check
+    this.#postponedCheck = check
   }
 
   /** Runs the postponed check, if there is one. The client's requests are held back until it has passed, and never sent if it fails. */
   authenticated(): void {
-    const check = this.#pendingCheck
+    const check = this.#postponedCheck
     if (check === undefined) return
-    this.#pendingCheck = undefined
+    this.#postponedCheck = undefined
     const release = this.#holdClientRequests()
     check().then(release, (error: Error) => {
       this.giveUp(error)
@@ -172,17 +179,18 @@ export class BrokerLink {
 
   /** Closes the connection after the pending writes. */
   end(): void {
+    // Reading may have been paused for the client's sake, and is resumed.
     this.#reader.want(true)
     this.#isEnding = true
     // If requests are being held back, the socket is closed when they have been written.
     if (this.#heldRequests === undefined) this.#socket.end()
-    const cancelLingerTimer = this.#env.timers.after(lingerMs, () => this.#socket.destroy())
-    void this.closed.then(cancelLingerTimer)
+    const cancelCloseTimeout = this.#env.timers.after(lingerMs, () => this.#socket.destroy())
+    void this.closed.then(cancelCloseTimeout)
   }
 
   /** Aborts the connection. All pending requests then fail with this reason. */
   giveUp(reason: Error): void {
-    this.#failure ??= reason
+    this.#abortReason ??= reason
     resetSocket(this.#socket)
   }
 
@@ -223,7 +231,7 @@ export class BrokerLink {
 
   #onData(bytes: Uint8Array): void {
     try {
-      if (this.#failure === undefined) this.#reader.push(bytes)
+      if (this.#abortReason === undefined) this.#reader.push(bytes)
     } catch (error) {
       if (!(error instanceof WireFormatError)) throw error
       this.giveUp(error)
@@ -241,7 +249,7 @@ export class BrokerLink {
   }
 
   #onClosed(error: NetworkError | undefined): Error | undefined {
-    const cause = this.#failure ?? error
+    const cause = this.#abortReason ?? error
     this.#closedError = new ConnectionLost(cause?.message ?? 'the broker has closed the connection', { cause })
     this.#reader.stop()
     for (const entry of [...this.#awaitingResponse.clear(), ...this.#unflushed]) entry.reject(this.#closedError)

@@ -1,8 +1,10 @@
-// One client connection through the Kafka proxy. `serve` handles each request frame in these steps:
-// 1. Injected faults may delay, change or fail the request.
-// 2. `#admit` decodes it, and may reject it, for example a write on a read-only connection.
-// 3. `#exchange` forwards it to the broker. In the response, broker addresses are replaced by those of the proxy's ports.
-// `traffic` records the requests and responses for monitoring.
+// One client connection through the Kafka proxy. It joins a `ClientLink`, which reads the client's requests, to a link to the broker.
+// Each request frame goes through these methods:
+// 1. `serve` hands it to the live list of requests, which calls back `#handleFrame`.
+// 2. `#handleFrame` hands it to the injected faults. They may delay, change or fail the request, and call back `#handleRequest`.
+// 3. `#handleRequest` decodes it, and may reject it, for example a write on a read-only connection. It reports the request and its
+//    response to `traffic`, which tracks the activity of clients.
+// 4. `#exchange` forwards it to the broker. In the response, broker addresses are replaced by those of the proxy's ports.
 import type { Socket } from '../../kafka/env/network.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { DecodedRequest } from '../../kafka/protocol/frames.ts'
@@ -52,6 +54,7 @@ export interface SessionParts {
   isReadOnly(): boolean
   /** Shows a message to the user. */
   notice(sentence: string): void
+  /** Called once a session's client has disconnected. */
   ended(session: Session): void
 }
 
@@ -80,6 +83,7 @@ export class Session implements ClientServer, Peer {
   /** How many raw SASL tokens the client will still send. After SaslHandshake version 0, they come without a request header. */
   #saslTokensLeft = 0
   #isInHandshake = false
+  /** How the client's connection has ended. Undefined while it is open. */
   #end: ConnectionEnd | undefined
   #onClosed: ((end: ConnectionEnd) => void) | undefined
 
@@ -100,10 +104,11 @@ export class Session implements ClientServer, Peer {
     return this.#end !== undefined
   }
 
-  whenClosed(listener: (end: ConnectionEnd) => void): void {
-    this.#onClosed = listener
+  whenClosed(callback: (end: ConnectionEnd) => void): void {
+    this.#onClosed = callback
   }
 
+  /** Disconnects the client at once. `ended` then closes the broker's connection. */
   close(): void {
     this.#client.close('the proxy has ended')
   }
@@ -132,7 +137,7 @@ export class Session implements ClientServer, Peer {
     this.#broker.want(isReading)
   }
 
-  /** Tells the user why the proxy is closing this connection. */
+  /** Tells the user why the proxy is closing this connection. This does not close it. */
   refused(reason: string): void {
     this.#parts.notice(`closed a connection: ${reason}`)
   }
@@ -172,17 +177,20 @@ export class Session implements ClientServer, Peer {
     const admission = this.#admit(frame)
     const { decoded, rejection } = admission
     const recordedRequest = this.#traffic.requested(frame, decoded, this)
+    // A `rejection` is the proxy's own error response. The broker never sees such a request.
     const result = rejection === undefined ? this.#exchange(frame, admission, keepReservation) : Promise.resolve(rejection)
     return result.then(
       ({ reply, response }) => {
-        // A reply that was not decoded is recorded in the same way as a connection that closes without a response.
+        // `reply` is the bytes for the client, and `response` their decoded form. With acks=0, there is neither.
         const isUndecoded = reply !== undefined && response === undefined
+        // The trackers cannot read such a reply. Passing true for `closesConnection` keeps it from them, but closes nothing.
         if (recordedRequest !== undefined) this.#traffic.answered(recordedRequest, response, reply, isUndecoded)
         return reply
       },
       (error: unknown) => {
         const closesConnection = true
         if (recordedRequest !== undefined) this.#traffic.answered(recordedRequest, undefined, undefined, closesConnection)
+        // Rethrowing closes the connection. The user is told why, unless it has been lost already.
         if (!(error instanceof ConnectionLost)) this.refused(messageOf(error))
         throw error
       },
@@ -211,6 +219,7 @@ export class Session implements ClientServer, Peer {
     const outgoing = { chunks: rewrittenRequest?.chunks ?? withSizePrefix(frame), expects }
     const phase = handshakeKeys.has(header.apiKey) ? 'handshake' : 'authenticated'
     const brokerFrame = await this.#broker.forward(outgoing, phase, keepReservation)
+    // A Produce request with acks=0 has no response.
     if (brokerFrame === undefined) return { reply: undefined }
     if (header.apiKey === apiVersions.key) return { reply: rewriteApiVersions(header, brokerFrame, isReadOnly) }
     // The proxy cannot decode an unknown API or version, so it passes the response on as it is.
@@ -234,6 +243,7 @@ export class Session implements ClientServer, Peer {
       this.refused(cause.message)
       this.#client.close(cause.message)
     } else {
+      // Unlike `close`, `finish` first sends the responses that have already arrived.
       this.#client.finish(new ConnectionLost('the broker has closed it', { cause }))
     }
   }

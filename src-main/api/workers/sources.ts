@@ -1,6 +1,7 @@
 // Manages the Kafka clients of a worker process. For each connection, the main process sends a "source": its address, credentials and
-// schema settings. The source's `edition` changes whenever a new client is needed. Its `pin` is the id of the cluster that clients must
-// stay on; an address that leads to another cluster is a "mismatch". A source with a `directory` reads log files instead of a cluster.
+// schema settings. Short calls on a connection share one client, which is replaced when the source changes. A long run gets its own.
+// All clients of a connection must stay on the same cluster, even if its address comes to lead to another one. The id of that cluster is
+// called the connection's "pin".
 import type { ClientOptions } from '../../../broker-core/client/client-options.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -53,12 +54,13 @@ export interface Sources {
 /** What all short calls on a connection share. `edition` is that of the source from which it was created. */
 interface SharedClient extends Pick<OpenSource, 'client' | 'files' | 'formats'> {
   readonly edition: number
-  readonly schemas: Registries
+  readonly registries: Registries
 }
 
-/** A source with a `writeGuard`, which rejects writes while the connection is read-only. */
+/** A source with two callbacks for its clients. `writeGuard` rejects writes on a read-only connection, and `onThrottle` reports quotas. */
 type GuardedSource = RecordSource & Required<Pick<ClientOptions, 'writeGuard' | 'onThrottle'>>
 type SaslOptions = ReturnType<typeof securityOptions>['sasl']
+/** The lookups in the connection's schema registry (`schemas`) and in AWS Glue. */
 type Registries = Pick<SchemaSources, 'schemas' | 'glue'>
 
 /** `decoderAt` loads a custom decoder from its file, and `send` sends a message to the main process. */
@@ -97,12 +99,7 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
   return {
     get,
     set(connection, source) {
-      const hasNewTunnel = source?.route?.relay?.path !== sources.get(connection)?.route?.relay?.path
-      const pin = sharedClients.get(connection)?.client.settings.pin
-      // `learn` pins the id if the client has none yet, and returns the pinned id. If that differs, the client is on another cluster.
-      const hasNewPin = source?.pin.id !== undefined && pin?.learn(source.pin.id) !== source.pin.id
-      const hasNewEdition = source?.edition !== sharedClients.get(connection)?.edition
-      if (hasNewTunnel || hasNewPin || hasNewEdition) closeSharedClient(connection)
+      if (isClientOutdated(sharedClients.get(connection), sources.get(connection), source)) closeSharedClient(connection)
       if (source === null) sources.delete(connection)
       else sources.set(connection, withGuard(connection, source))
     },
@@ -110,13 +107,15 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
       const source = get(connection)
       const shared = sharedClients.get(connection) ?? openShared(source, createClientPin(connection, source))
       sharedClients.set(connection, shared)
-      return { ...shared, schemas: await loadSchemas(source, shared.schemas, shared.formats) }
+      const { registries, ...opened } = shared
+      return { ...opened, schemas: await loadSchemas(source, registries, shared.formats) }
     },
     async *run(connection, clientId, work) {
       const source = get(connection)
       // The local cluster can start or stop requiring authentication during a run, so its credentials are looked up each time.
-      const sasl =
-        source.localData === null ? undefined : () => securityOptions((sources.get(connection) ?? source).security).sasl
+      const isLocalCluster = source.localData !== null
+      const findCurrentSasl = () => securityOptions((sources.get(connection) ?? source).security).sasl
+      const sasl = isLocalCluster ? findCurrentSasl : undefined
       const client = createSourceClient(source, clientId, createClientPin(connection, source), sasl)
       try {
         const formats = createTopicFormats(client)
@@ -129,6 +128,28 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     },
   }
 }
+
+/**
+ * Whether the shared client must be closed when its connection's source is replaced, or removed (null). As a side effect, a client that
+ * has no pin yet adopts that of the new source.
+ */
+function isClientOutdated(
+  shared: SharedClient | undefined,
+  oldSource: RecordSource | undefined,
+  newSource: RecordSource | null,
+): boolean {
+  const hasNewTunnel = findTunnelSocket(newSource) !== findTunnelSocket(oldSource)
+  const expectedClusterId = newSource?.pin.id
+  // `learn` pins the id if the client has none yet, and returns the pinned id. If that differs, the client is on another cluster.
+  const isOnOtherCluster =
+    expectedClusterId !== undefined && shared?.client.settings.pin?.learn(expectedClusterId) !== expectedClusterId
+  // The main process changes the `edition` whenever the connection or its cluster changes.
+  const hasNewEdition = newSource?.edition !== shared?.edition
+  return hasNewTunnel || isOnOtherCluster || hasNewEdition
+}
+
+/** Returns the path of the local socket through which clients use the connection's tunnel, if it has one. */
+const findTunnelSocket = (source: RecordSource | null | undefined) => source?.route?.relay?.path
 
 /** Returns a function that reads the schemas in a source's schema folder, and reuses them until the folder or its content changes. */
 function createSchemaFolderCache(): (source: RecordSource) => Promise<LocalSchemas | undefined> {
@@ -143,12 +164,12 @@ function createSchemaFolderCache(): (source: RecordSource) => Promise<LocalSchem
 function openShared(source: GuardedSource, pin: ClusterPin): SharedClient {
   const client = createSourceClient(source, 'brokerbench', pin)
   const formats = createTopicFormats(client)
-  return { edition: source.edition, client, formats, schemas: openRegistries(source), files: createFileFinder(source) }
+  return { edition: source.edition, client, formats, registries: openRegistries(source), files: createFileFinder(source) }
 }
 
 /**
- * Creates the pin of a new client. It reports the first cluster id and each mismatch to the main process, which passes them on to all
- * other clients as part of the connection's source.
+ * Creates the pin of a new client. It reports the first cluster id to the main process, and also each mismatch: an address that has led to
+ * another cluster. The main process passes them on to all other clients as part of the connection's source.
  */
 function createPin(
   connection: string,
@@ -172,6 +193,7 @@ function createPin(
 function createSourceClient(source: GuardedSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
   const { bootstrap, security, directory, writeGuard, onThrottle } = source
   const env = nodeEnv()
+  // A source with a `directory` has no cluster. Its client gets a simulated network, which responds from the log files.
   const network = directory === null ? tunneledNetwork(source.route) : createDirectoryNetwork(directory, env)
   // Errors in a log directory are permanent, so there is no point in retrying.
   const options = { bootstrap, clientId, pin, writeGuard, onThrottle, retries: directory === null }

@@ -1,9 +1,9 @@
 // A user can create a connection by pasting an application's configuration, which may describe other services too. This file finds
 // the settings that were not applied although they may be part of Kafka's login, so that the user can be told about them.
-// The "address" is the setting with the bootstrap servers, such as `events.brokers`. Other settings are judged by their "location",
-// which is their prefix and their section of the text. `events.password` is next to that address, so it is "in scope" and is applied.
-// `mail.password` is "out of scope". `events.pwd` is neither, because its name is unknown.
-// A name is "Kafka-specific" if no other service would use it, such as `sasl.password`. A name such as `password` is "generic".
+// Settings are judged by how near they are to the "address", which is the setting with the bootstrap servers. For `events.brokers`:
+// - `events.password` is next to it, and has been applied.
+// - `mail.password` belongs to another service, and is ignored.
+// - `events.pwd` is next to it, but its name is unknown, so it is reported.
 import type { Setting } from './connection-draft.ts'
 import { findLoginPart } from './security/login-names.ts'
 import {
@@ -30,12 +30,15 @@ export interface UnusedSetting {
 }
 
 interface ClassifiedSettings {
+  /** The settings that have been applied: their names are known, and they belong to the address. */
   readonly inScope: readonly KnownSetting[]
+  /** The settings with known names that have not been applied. */
   readonly outOfScope: readonly KnownSetting[]
+  /** The settings with unknown names. */
   readonly unknownSettings: readonly Setting[]
-  /** The settings with generic names that are next to both a Kafka address and another host. */
+  /** The settings that are next to both a Kafka address and another host, and whose names, such as `password`, would suit either. */
   readonly ambiguousSettings: ReadonlySet<KnownSetting>
-  /** Where Kafka's settings are in the pasted text. These are usually the locations of its addresses. */
+  /** Where Kafka's settings are, which is usually where its addresses are. A location is a name's prefix and its section of the text. */
   readonly kafkaLocations: readonly SettingLocation[]
   /** True for the properties file of one of Kafka's Java tools. These ignore prefixed names too, so none is reported as misplaced. */
   readonly isJavaFile: boolean
@@ -48,14 +51,15 @@ export function findUnusedSettings(classifiedSettings: ClassifiedSettings): Unus
   // Ambiguous settings are worth reporting only if Kafka has no password of its own.
   const hasSaslPassword = appliedNames.some(name => /^sasl\.(?:jaas\.config|.*password)$/.test(name))
   const ambiguousLogins = hasSaslPassword ? [] : outOfScope.filter(it => ambiguousSettings.has(it) && mayBeLogin(it))
-  // Client settings are those for connecting to the brokers, as opposed to the schema registry.
+  // The remaining settings are reported only if they are near the address. The kind `client` leaves out those of the schema registry.
   const otherClientSettings = outOfScope
     .filter(it => it.kind === 'client' && !misplacedLogins.includes(it) && !ambiguousSettings.has(it))
     .map(it => it.setting)
+  const remainingSettings = [...unknownSettings, ...otherClientSettings]
   return [
     ...misplacedLogins.map(({ setting }) => ({ setting, reason: 'away from address' }) as const),
     ...ambiguousLogins.map(({ setting }) => ({ setting, reason: 'beside another host' }) as const),
-    ...[...unknownSettings, ...otherClientSettings].flatMap(setting => classifyNearbyLogin(setting, kafkaLocations) ?? []),
+    ...remainingSettings.flatMap(setting => classifyNearbyLogin(setting, kafkaLocations) ?? []),
   ]
 }
 
@@ -81,7 +85,8 @@ function classifyNearbyLogin(setting: Setting, kafkaLocations: readonly SettingL
 }
 
 function isNextToAddress(location: SettingLocation, kafkaLocations: readonly SettingLocation[]): boolean {
-  // A known generic name, such as `password`, only gets here if it has already been found to be out of scope.
+  // A name is Kafka-specific if no other service would use it, such as `sasl.password`. Any other name, such as `password`, is generic.
+  // A known generic name only gets here if it has already been found not to belong to the address.
   const isKnownGenericName = !location.isKafkaSpecific && lookUpSetting(location.setting) !== undefined
   if (isKnownGenericName) return false
   return kafkaLocations.some(address => belongsTo(location, address))

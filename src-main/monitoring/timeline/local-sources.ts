@@ -9,7 +9,7 @@ import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
 import { clusterOffSpan, createBrokerEventReader, faultSpanPrefix } from './from-broker-events.ts'
 import { fencedSpan } from './from-metadata.ts'
 import { type MetadataTail, tailMetadataLog } from './metadata-tail.ts'
-import { type EventEnd, newEvent, type ReportedEvent, type TimelineReport, isEventEnd } from './reported-event.ts'
+import { type EventEnd, neverCombined, newEvent, type ReportedEvent, type TimelineReport, isEventEnd } from './reported-event.ts'
 import type { Timeline } from './timeline.ts'
 
 /** After a start, routine elections and ISR changes are not reported for this long. Then the cluster counts as settled. */
@@ -48,6 +48,7 @@ function concludePreviousRun(timeline: Timeline, host: ClusterHost, nowMs: () =>
 
 function createMetadataPoll(timeline: Timeline, host: ClusterHost, nowMs: () => number): () => void {
   const settleTracker = new SettleTracker(host)
+  // Reads the metadata log. Each `read` returns the reports for the records that were appended since the last one.
   let tail: MetadataTail | undefined
   return () => {
     const { clusterId } = host.shape
@@ -55,6 +56,7 @@ function createMetadataPoll(timeline: Timeline, host: ClusterHost, nowMs: () => 
     const resumeOffset = timeline.position?.cluster === clusterId ? timeline.position.offset : 0
     tail ??= tailMetadataLog(listVoterLogs(host), resumeOffset)
     try {
+      // Until the cluster has settled, the routine changes of a restart are filtered out.
       settleTracker.resetIfClusterIsDown()
       const { hasSettled } = settleTracker
       const changes = tail.read()
@@ -62,6 +64,7 @@ function createMetadataPoll(timeline: Timeline, host: ClusterHost, nowMs: () => 
         const reports = changes.reports.filter(it => isWorthReporting(it, host, hasSettled))
         timeline.addLogged(reports, { cluster: clusterId, offset: changes.offset })
       }
+      // When it settles, the partitions that have not recovered are reported, because their changes were among those filtered out.
       const { unhealthyPartitions: reportUnhealthyPartitions } = tail
       const unhealthyReports = settleTracker.settleIfDue(nowMs(), () => reportUnhealthyPartitions(nowMs()))
       for (const report of unhealthyReports) timeline.add(report)
@@ -130,23 +133,18 @@ const endAllFaults = (timeline: Timeline, atMs: number): EventEnd[] =>
     .filter(span => span.startsWith(faultSpanPrefix))
     .map(span => ({ endedSpan: span, atMs }))
 
-/**
- * Each report has a rule, `similar`, by which the timeline combines a burst of events with the same key into one. The key is empty by
- * default, because an ongoing event is never combined.
- */
-const similarRestarts = { key: '', text: (count: number) => `The cluster started again ${count} times` }
-
 /** Reports that the app was closed, and all brokers with it. The event is ongoing (`isOpen`) until the cluster is running again. */
 function reportClusterOff(atMs: number): ReportedEvent {
   const eventFields = { atMs, isOpen: true, reason: 'Brokerbench was closed' }
-  return { event: newEvent('cluster', 'The cluster was off', eventFields), similar: similarRestarts, span: clusterOffSpan }
+  return { event: newEvent('cluster', 'The cluster was off', eventFields), similar: neverCombined, span: clusterOffSpan }
 }
 
 function reportStartAfterCrash(atMs: number): ReportedEvent {
   const eventFields = { atMs, level: 'warning', reason: 'Brokerbench had exited without stopping its brokers' } as const
   return {
     event: newEvent('cluster', 'The cluster started again', eventFields),
-    similar: { ...similarRestarts, key: 'started again' },
+    // The timeline combines a burst of these events into one, with this text.
+    similar: { key: 'started again', text: count => `The cluster started again ${count} times` },
   }
 }
 

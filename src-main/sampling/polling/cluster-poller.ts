@@ -1,7 +1,8 @@
 // Polls a cluster and publishes the results. Each poll reads the metadata and the list of groups, then the offsets, and then publishes a
-// `ClusterSample`. In a small cluster, it reads all offsets and recomputes the "totals": figures for the whole cluster, such as the lag
-// of all groups. A large cluster has a traffic budget: a poll reads little more than what is on screen, only some polls recompute the
-// totals, and the other groups and topics are read in background batches. A "batch" is a set of groups and topics that are read together.
+// `ClusterSample`. How much it reads depends on the size of the cluster:
+// - In a small cluster, each poll reads all offsets, and recomputes the "totals": figures for the whole cluster, such as its total lag.
+// - In a large cluster, that would cause too much traffic. A poll reads little more than what is on screen, and only some polls recompute
+//   the totals. The other groups and topics are read in the background, a batch of them at a time.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'
 import { feed, watched } from '../../base/scheduling/watch.ts'
@@ -161,8 +162,8 @@ export class ClusterPoller {
   /** Reads log start offsets for a topic's details. */
   async readStarts(partitions: readonly TopicPartition[]): Promise<void> {
     const { probe } = this.#options
-    // The traffic budget has an account for each purpose. The probe charges all offset requests to 'backgroundOffsets', so the
-    // estimated cost of these is moved to 'topicDetails'.
+    // A large cluster's traffic budget has an account for each purpose.
+    // The probe charges all offset requests to 'backgroundOffsets', so the estimated cost of these is moved to 'topicDetails'.
     this.#schedule.moveCharge('topicDetails', partitions.length * listOffsetsBytesPerPartition)
     await this.#batchReader.readStarts(partitions, {
       probe: this.#isLargeCluster ? probe.inBackground : probe,
@@ -171,12 +172,14 @@ export class ClusterPoller {
   }
 
   async #readAndPublish(signal: AbortSignal): Promise<void> {
+    // The cluster may be reclassified below. The steps that depend on how the metadata was read still need the earlier value.
     const wasLargeCluster = this.#isLargeCluster
     const [cluster, controllerId] = await this.#readMetadataAndGroups(signal)
     if (this.#isAfterGap()) this.#pollingWithoutGapSinceMs = this.#options.clock.nowMs()
     this.#storeMetadata(cluster, wasLargeCluster)
 
     const nowMs = this.#options.clock.monotonicMs()
+    // Whether this poll recomputes the totals. Only such a poll checks whether the cluster has become large or small.
     const renewsTotals = this.#areTotalsDue(nowMs)
     if (renewsTotals) {
       this.#totalsRenewedAtMs = nowMs
@@ -197,7 +200,9 @@ export class ClusterPoller {
   /** Resolves to the metadata and the controller's id. In a small cluster, the groups are listed at the same time. */
   #readMetadataAndGroups(signal: AbortSignal) {
     const listsGroups = !this.#isLargeCluster
+    // The listing is given the promise of the metadata, so that both can start at once.
     const metadata = this.#readMetadata(signal)
+    // During the first poll, which may be slow, `publishEarly` shows a partial result. Later, it does nothing.
     const publishFirstGroups = () => this.#publisher.publishEarly({ groups: this.groups.all })
     const listing = listsGroups ? this.#groupLister.list(metadata, signal, publishFirstGroups) : undefined
     return Promise.all([
@@ -270,6 +275,7 @@ export class ClusterPoller {
     return this.#batchReader.read(batch, { probe, signal, offsetsMax }).catch(error => this.#ignoreTimeout(error, signal))
   }
 
+  /** The unreadable groups were left out of the batch, so they get a failed sample with the same time as the others. */
   #recordOffsetsRead({ atMs, unresponsiveCoordinators }: SampledBatch, unreadable: readonly TrackedGroup[]): OffsetsOutcome {
     this.#batchReader.fail(unreadable, atMs)
     return { atMs, hasOffsets: true, groupsFailure: this.#findGroupsFailure(unresponsiveCoordinators) }

@@ -41,42 +41,38 @@ export function startMaintenance(
   files: DirectoryFiles,
 ): () => void {
   const intervalsMs = { ...defaultIntervals, ...intervals }
-  const scheduler = new RoundScheduler(env)
-  scheduler.every(intervalsMs.highWatermarkCheckpointMs, function* () {
-    const writeAllEntries = forEachLog(directory, log => files.toleratingFullDisk(() => writeEntries(log)), hasUnwrittenEntries)
-    yield* writeAllEntries()
+
+  // Each of these tasks is a function that starts one round.
+  const writeAllEpochsAndIndexes = forEachLog(
+    directory,
+    log => files.toleratingFullDisk(() => writeEpochsAndIndexes(log)),
+    hasUnwrittenEntries,
+  )
+  function* checkpointHighWatermarks(): Generator<Pause, void> {
+    yield* writeAllEpochsAndIndexes()
     directory.checkpoints.writeHighWatermarks('background')
-  })
-  scheduler.every(
-    intervalsMs.recoveryPointCheckpointMs,
-    inOneStep(() => directory.checkpoints.writeRecoveryPoints('background')),
-  )
-  scheduler.every(
-    intervalsMs.logStartCheckpointMs,
-    inOneStep(() => directory.checkpoints.writeLogStartOffsets('background')),
-  )
-  scheduler.every(
-    flushCheckMs,
-    forEachLog(
-      directory,
-      log => log.flush(),
-      log => log.isFlushDue,
-    ),
-  )
-  scheduler.every(
-    intervalsMs.retentionCheckMs,
-    forEachLog(directory, log => deleteExpired(log, env)),
-  )
-  scheduler.every(
-    intervalsMs.producerExpirationCheckMs,
-    forEachLog(directory, log => void log.expireProducers()),
-  )
+  }
+  const checkpointRecoveryPoints = inOneStep(() => directory.checkpoints.writeRecoveryPoints('background'))
+  const checkpointLogStartOffsets = inOneStep(() => directory.checkpoints.writeLogStartOffsets('background'))
+  const isFlushDue = (log: Log) => log.isFlushDue
+  const flushDueLogs = forEachLog(directory, log => log.flush(), isFlushDue)
+  const applyRetention = forEachLog(directory, log => deleteExpired(log, env))
+  const expireProducers = forEachLog(directory, log => void log.expireProducers())
   // With `beside`, cleaned segments are synced in the background.
-  scheduler.every(intervalsMs.cleanerBackoffMs, () => cleaner.cleanAll('beside'))
+  const compactLogs = () => cleaner.cleanAll('beside')
+
+  const scheduler = new RoundScheduler(env)
+  scheduler.every(intervalsMs.highWatermarkCheckpointMs, checkpointHighWatermarks)
+  scheduler.every(intervalsMs.recoveryPointCheckpointMs, checkpointRecoveryPoints)
+  scheduler.every(intervalsMs.logStartCheckpointMs, checkpointLogStartOffsets)
+  scheduler.every(flushCheckMs, flushDueLogs)
+  scheduler.every(intervalsMs.retentionCheckMs, applyRetention)
+  scheduler.every(intervalsMs.producerExpirationCheckMs, expireProducers)
+  scheduler.every(intervalsMs.cleanerBackoffMs, compactLogs)
   return () => scheduler.stop()
 }
 
-/** Returns a round that has a single step. */
+/** Returns a task whose rounds have a single step. */
 const inOneStep = (work: () => void) =>
   function* (): Generator<Pause, void> {
     work()
@@ -84,8 +80,8 @@ const inOneStep = (work: () => void) =>
   }
 
 /**
- * Returns a round with one step for each log that has work, so that thousands of idle logs cost little. A log with a locked file is
- * skipped until the next round.
+ * Returns a task whose rounds have one step for each log that has work, so that thousands of idle logs cost little. A log with a locked
+ * file is skipped until the next round.
  */
 const forEachLog = (directory: MaintainedDirectory, work: (log: Log) => void, hasWork: (log: Log) => boolean = () => true) =>
   function* (): Generator<Pause, void> {
@@ -99,7 +95,7 @@ const forEachLog = (directory: MaintainedDirectory, work: (log: Log) => void, ha
 const hasUnwrittenEntries = ({ epochs, logEndOffset, segments }: Log): boolean =>
   epochs.changedFromOffset < logEndOffset || segments.active.hasUnwrittenIndexes
 
-function writeEntries(log: Log): void {
+function writeEpochsAndIndexes(log: Log): void {
   log.writeEpochs()
   log.segments.active.writeIndexes()
 }
@@ -116,6 +112,7 @@ class RoundScheduler {
   }
 
   every(intervalMs: number, startRound: () => Generator<Pause, void>): void {
+    // Each earlier task has one entry, so the size is an unused id.
     const taskId = this.#timers.size
     const scheduleNextRound = () =>
       this.#setTimer(taskId, intervalMs, () => this.#continueRound(taskId, startRound(), scheduleNextRound))
@@ -127,12 +124,13 @@ class RoundScheduler {
     for (const cancel of this.#timers.values()) cancel()
   }
 
+  /** Runs the round's steps for up to `stepMs`. Then it schedules the rest of the round, or else the next round. */
   #continueRound(taskId: number, steps: Generator<Pause, void>, scheduleNextRound: () => void): void {
     try {
       const isRoundFinished = continueWork(steps, this.#env.clock) !== undefined
       if (isRoundFinished) return scheduleNextRound()
     } catch (error) {
-      // DISK-38: the next round tries again.
+      // DISK-38: a full disk ends only this round, and the next one tries again.
       if (isDiskFull(error)) return scheduleNextRound()
       if (!(error instanceof StorageFailure)) throw error
       // The directory has gone offline, and has already reported that.

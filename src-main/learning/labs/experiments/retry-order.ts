@@ -64,41 +64,13 @@ export const retryOrder = experiment({
     await send(orders[0])
     await stage.report({ actor: 'Broker', to: 'Producer', text: `${orders[0]} is stored`, tone: 'good' }, () => drawLog(stage))
 
-    // Delay the error, so that the producer has sent everything else by then.
+    // Both faults hit the next Produce request, which has order 2. Its error is delayed, so that order 3 has been sent by then.
     await stage.brokers.faults.add({ topic, api: 'Produce', delay: '50ms', count: 1 })
     await stage.brokers.faults.add({ topic, api: 'Produce', error: 'CORRUPT_MESSAGE', count: 1 })
-    const orderByBatchId = new Map<number, string>()
+    // Order 3 is sent from a callback as soon as order 2 is on its way, so that the response for order 2 is certain to be outstanding.
     let thirdSend: Promise<unknown> | undefined
-    producer.observe(event => {
-      if (event.type === 'requestSent')
-        for (const { batch } of event.batches) {
-          const isRetry = orderByBatchId.has(batch)
-          // A new batch holds the next order. Order 1 was sent before this observer was added, hence the + 1.
-          const name = orderByBatchId.get(batch) ?? orders[orderByBatchId.size + 1] ?? ''
-          orderByBatchId.set(batch, name)
-          stage.report({
-            actor: 'Producer',
-            to: 'Broker',
-            text: isRetry ? `${name} again` : name,
-            ...(isRetry ? { tone: 'warn' } : {}),
-          })
-          // Send order 3 now, while the response for order 2 is certain to be outstanding.
-          thirdSend ??= send(orders[2])
-        }
-      if (event.type === 'batchRetried')
-        stage.report({
-          actor: 'Broker',
-          to: 'Producer',
-          text: `${orderByBatchId.get(event.batch) ?? ''}: ${event.error.code}`,
-          tone: 'bad',
-        })
-      if (event.type === 'batchAcknowledged')
-        stage.report({
-          actor: 'Broker',
-          to: 'Producer',
-          text: `${orderByBatchId.get(event.batch) ?? ''} is stored`,
-          tone: 'good',
-        })
+    reportBatches(stage, producer, () => {
+      thirdSend ??= send(orders[2])
     })
     await send(orders[1])
     await thirdSend
@@ -111,6 +83,33 @@ export const retryOrder = experiment({
     return { choice: stored.join() === orders.join() ? 'kept' : 'changed', text }
   },
 })
+
+/** Reports each batch from order 2 on: when it is sent, rejected and stored. Calls `onSent` after each attempt to send one. */
+function reportBatches(stage: Stage, producer: KafkaProducer<string, string>, onSent: () => void): void {
+  const laterOrders = orders.slice(1)
+  const orderByBatchId = new Map<number, string>()
+  const reportAttempt = (batchId: number) => {
+    const isRetry = orderByBatchId.has(batchId)
+    // Each batch holds one order, so a new batch holds the next one.
+    const order = orderByBatchId.get(batchId) ?? laterOrders[orderByBatchId.size] ?? ''
+    orderByBatchId.set(batchId, order)
+    if (isRetry) stage.report({ actor: 'Producer', to: 'Broker', text: `${order} again`, tone: 'warn' })
+    else stage.report({ actor: 'Producer', to: 'Broker', text: order })
+  }
+  const findOrder = (batchId: number) => orderByBatchId.get(batchId) ?? ''
+  producer.observe(event => {
+    if (event.type === 'requestSent') {
+      for (const { batch } of event.batches) {
+        reportAttempt(batch)
+        onSent()
+      }
+    }
+    if (event.type === 'batchRetried')
+      stage.report({ actor: 'Broker', to: 'Producer', text: `${findOrder(event.batch)}: ${event.error.code}`, tone: 'bad' })
+    if (event.type === 'batchAcknowledged')
+      stage.report({ actor: 'Broker', to: 'Producer', text: `${findOrder(event.batch)} is stored`, tone: 'good' })
+  })
+}
 
 const drawLog = async (stage: Stage): Promise<Picture> => [
   {

@@ -1,8 +1,6 @@
 // Checks how producers map keys to partitions, from the keys that the brokers have sampled. It reports producers of one topic with
 // different partitioners, a producer that spreads one key over several partitions, and a key that most records have.
-// A row of `activity.produced` describes what one client has sent to one topic.
-// Each check returns drafts of findings for the user. Drafts with the same `id` are merged if they have the same `sharedCause`, or else if
-// they are about the same client and have the same qualifier `of`. A finding only counts as a problem if it has proof of `harm`.
+// A row of `activity.produced` describes what one client has sent to one topic. Each check returns drafts of findings for the user.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import { isSameKey, type SampledKey } from '../../../../broker-core/traffic/producing/record-sampler.ts'
@@ -48,6 +46,7 @@ function findKeyInTwoPartitions(one: KeyedProducer, other: KeyedProducer): Mispl
   return undefined
 }
 
+/** `one` and `other` are the example in the text. `allProducers` are all those that disagree with another producer. */
 function describeDisagreement(
   topic: string,
   one: KeyedProducer,
@@ -67,8 +66,10 @@ function describeDisagreement(
     allProducers.map(it => it.client),
     {
       id: misplacedKey === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
+      // Drafts with the same `id` and `sharedCause` are merged, so the topic gets one finding.
       sharedCause: topic,
       topics: [topic],
+      // With proof of harm, the finding is a problem. Without it, it is only a risk, and also shows the sentence in `harmless`.
       harm: misplacedKey === undefined ? undefined : Harm.fromState('records-misplaced', [misplacedKey]),
       harmless: 'This is harmless if their keys never overlap.',
       sentence: `The producers of ${topic} use different partitioners.`,
@@ -106,6 +107,7 @@ export const keySpread: Check = ({ activity, clientOf }) =>
     if (spreadKeySamples === undefined) return []
     return clientDraft([client], {
       id: 'key-spread',
+      // This keeps a client's findings about different topics from being merged.
       of: row.topic,
       level: 'risk',
       harmless: 'This is fine if the order of records with one key does not matter.',
@@ -148,8 +150,9 @@ export const hotKey: Check = ({ clientOf, topics, activity }) =>
     const { seconds: activeSeconds } = records
     const hasLittleTraffic = activeSeconds < hotKeyActiveSecondsMin || perActiveSecond(records) < hotKeyRecordsPerSecondMin
     if (partitions < hotKeyPartitionsMin || hasLittleTraffic) return []
-    const byKey = groupedBy(produced.flatMap(estimateCommonKeys), ({ key }) => `${key.partition} ${key.hashes.murmur2}`)
-    return [...byKey.values()].flatMap(estimates => {
+    // Several producers may send the same key to a partition, so their estimates are added up.
+    const estimatesByKey = groupedBy(produced.flatMap(estimateCommonKeys), ({ key }) => `${key.partition} ${key.hashes.murmur2}`)
+    return [...estimatesByKey.values()].flatMap(estimates => {
       const share = estimates.reduce((sum, it) => sum + it.records, 0) / records.total
       const key = estimates[0]?.key
       if (key === undefined || share < hotKeyShareMin) return []

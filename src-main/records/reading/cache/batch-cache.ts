@@ -9,6 +9,7 @@ import { withSend } from '../../../base/with-send.ts'
 export type FetchRequest = RequestOf<typeof fetch>
 export type FetchResponse = ResponseOf<typeof fetch>
 export type SendFetch = (request: FetchRequest, to: Destination, options?: SendOptions) => Promise<FetchResponse>
+type RequestedTopic = FetchRequest['topics'][number]
 type PartitionData = FetchResponse['responses'][number]['partitions'][number]
 
 /** Returns a client whose Fetch requests go to `sendFetch`. */
@@ -37,6 +38,8 @@ const maxAgeMs = 600_000
 /** The isolation level of a Fetch request. */
 const readUncommitted = 0
 
+const toKey = ({ topic, topicId }: RequestedTopic, partition: number): string => `${topic} ${topicId} ${partition}`
+
 /**
  * Answers Fetch requests from earlier responses, which saves fetching the same batch again for each offset in it. Only read_committed
  * requests for a single topic are cached, so all cached batches are below the last stable offset. The log start and end offsets in a
@@ -62,29 +65,48 @@ export class BatchCache {
     this.#entries = []
   }
 
-  /** Serves the cached partitions itself, and sends a request for the others. */
+  /** Serves the cached partitions itself, and uses `send` to request the others. */
   async #fetch(request: FetchRequest, options: SendOptions | undefined, send: (misses: FetchRequest) => Promise<FetchResponse>) {
     const [topic, ...otherTopics] = request.topics
-    if (topic === undefined || otherTopics.length > 0 || request.isolationLevel === readUncommitted) return await send(request)
-    const toKey = (partition: number) => `${topic.topic} ${topic.topicId} ${partition}`
-    const keys = topic.partitions.map(it => toKey(it.partition))
-    // Wait for requests that are in flight for these partitions, because their responses may fill the cache.
+    const isCacheable = topic !== undefined && otherTopics.length === 0 && request.isolationLevel !== readUncommitted
+    if (!isCacheable) return await send(request)
+
+    // Wait for requests that are in flight for these partitions, because their responses may fill the cache. This is a loop, because
+    // another caller that was waiting too may have sent a new request first.
+    const keys = topic.partitions.map(it => toKey(topic, it.partition))
     const listInFlight = () => keys.flatMap(key => this.#inFlightByKey.get(key) ?? [])
     while (listInFlight().length > 0) await orCancelled(Promise.allSettled(listInFlight()), options?.signal)
-    const hits = topic.partitions.map(it => this.#find(toKey(it.partition), it.fetchOffset))
-    const cachedTopicResponse = { topic: topic.topic, topicId: topic.topicId, partitions: hits.flatMap(it => it?.data ?? []) }
-    const misses = topic.partitions.filter((_, index) => hits[index] === undefined)
-    if (misses.length === 0) return { ...fetch.response.zero, responses: [cachedTopicResponse] }
-    const pendingResponse = send({ ...request, topics: [{ ...topic, partitions: misses }] })
-    for (const { partition } of misses) this.#inFlightByKey.set(toKey(partition), pendingResponse)
+
+    const { cachedPart, misses } = this.#splitByCache(topic)
+    if (misses.length === 0) return { ...fetch.response.zero, responses: [cachedPart] }
+
+    const missingPart = { ...topic, partitions: misses }
+    const pendingResponse = send({ ...request, topics: [missingPart] })
+    for (const { partition } of misses) this.#inFlightByKey.set(toKey(topic, partition), pendingResponse)
     try {
       const response = await pendingResponse
-      const fetchOffsets = new Map(misses.map(it => [it.partition, it.fetchOffset]))
-      for (const data of response.responses.flatMap(it => it.partitions))
-        this.#add(toKey(data.partitionIndex), fetchOffsets.get(data.partitionIndex) ?? Number.POSITIVE_INFINITY, data)
-      return { ...response, responses: [...response.responses, cachedTopicResponse] }
+      this.#addResponse(missingPart, response)
+      // The result lists the topic twice: with the fetched partitions, and with the cached ones.
+      return { ...response, responses: [...response.responses, cachedPart] }
     } finally {
-      for (const { partition } of misses) this.#inFlightByKey.delete(toKey(partition))
+      for (const { partition } of misses) this.#inFlightByKey.delete(toKey(topic, partition))
+    }
+  }
+
+  /** Returns the topic's part of a response with the partitions that are cached, and the requested partitions that are not. */
+  #splitByCache(topic: RequestedTopic) {
+    const hits = topic.partitions.map(it => this.#find(toKey(topic, it.partition), it.fetchOffset))
+    return {
+      cachedPart: { topic: topic.topic, topicId: topic.topicId, partitions: hits.flatMap(it => it?.data ?? []) },
+      misses: topic.partitions.filter((_, index) => hits[index] === undefined),
+    }
+  }
+
+  #addResponse(topic: RequestedTopic, response: FetchResponse): void {
+    const fetchOffsets = new Map(topic.partitions.map(it => [it.partition, it.fetchOffset]))
+    for (const data of response.responses.flatMap(it => it.partitions)) {
+      const fetchOffset = fetchOffsets.get(data.partitionIndex) ?? Number.POSITIVE_INFINITY
+      this.#add(toKey(topic, data.partitionIndex), fetchOffset, data)
     }
   }
 
@@ -100,14 +122,20 @@ export class BatchCache {
     const records = data.records?.chunks[0]
     if (data.errorCode !== 0 || records === undefined) return
     const { batches } = batchesInAnswer(records, { from: fetchOffset, highWatermark: data.highWatermark }, env)
+    // An intact batch is given as its bytes, and a damaged one as an object that describes the damage.
     const intactBatches = batches.filter(it => it instanceof Uint8Array)
     const [firstBatch] = intactBatches
     // A response with a damaged batch is not cached, because finding the end of the damage needs fresh responses from the broker.
     if (firstBatch === undefined || intactBatches.length < batches.length) return
+    // The first batch may begin before the fetch offset, or after it if the log has a gap there.
     const firstOffset = Math.min(fetchOffset, batchBaseOffset(firstBatch, 0))
     const lastOffset = batchLastOffset(intactBatches.at(-1) ?? firstBatch, 0)
     const bytes = Math.max(entryBytesMin, records.length)
     this.#entries.push({ key, firstOffset, lastOffset, data, bytes, atMs: env.clock.monotonicMs() })
+    this.#evictOldest()
+  }
+
+  #evictOldest(): void {
     let totalBytes = this.#entries.reduce((sum, it) => sum + it.bytes, 0)
     while (totalBytes > cachedBytesMax) totalBytes -= this.#entries.shift()?.bytes ?? totalBytes
   }

@@ -1,6 +1,5 @@
-// The Retention tab of a topic's Storage view. There are up to two forecasts: `now` under the topic's current settings, and `tried` under
-// the what-if settings that the user has typed (null without any). A *lane* draws the segments of a replica along a time axis. A *pass*
-// is one run of the log cleaner, and its result lists the records that it would remove.
+// The Retention tab of a topic's Storage view. It shows a forecast under the topic's current settings. The user can type other settings to
+// see what would happen, which adds a second, *what-if* forecast. A *lane* draws the segments of a replica along a time axis.
 import { useState } from 'react'
 import type { ReplicaForecast, StorageForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { setConfigDraft } from '../../../common/configs/config-draft.ts'
@@ -41,35 +40,41 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
   const isLocal = useConnection(connection)?.kind === 'local'
   const readOnlyReason = useReadOnlyReason(connection)
   const forecasts = useForecasts(replica, typedSettings)
-  // `whatIf.set` has those typed settings that are valid and differ from the current ones.
-  const { state, read: whatIf, now, tried, pass, triedPass } = forecasts
+  const { state, now: currentForecast, tried: whatIfForecast, read: parsedSettings } = forecasts
+  // The typed settings that are valid and differ from the current ones. Without any, `whatIfForecast` is null.
+  const changedSettings = parsedSettings.set
+  // A pass is one run of the log cleaner, and its result lists the records that it would remove.
+  const currentPass = forecasts.pass.result
+  const shownPass = whatIfForecast === null ? currentPass : forecasts.triedPass.result
   const onTaskDone = (task: FinishedTask) => {
     setFinishedTask(task)
     forecasts.reload()
   }
   // Opens the topic's Settings view with the what-if settings as pending changes.
   const reviewInSettings = () => {
-    setConfigDraft(connection, topic, whatIf.set)
+    setConfigDraft(connection, topic, changedSettings)
     openPage({ kind: 'topic', connection, topic, view: 'config' })
   }
   const maintenanceControls = (
     <span className={styles.actions}>
       {!isLocal && <span className="muted">{texts.maintenance.onlyLocal}</span>}
-      {isLocal && now !== null && <MaintenanceButtons of={replica} forecast={now} pass={pass.result} onDone={onTaskDone} />}
+      {isLocal && currentForecast !== null && (
+        <MaintenanceButtons of={replica} forecast={currentForecast} pass={currentPass} onDone={onTaskDone} />
+      )}
     </span>
   )
   const typeSetting = (name: string, text: string) => setTypedSettings(before => ({ ...before, [name]: text }))
   return (
     <Loaded state={state} lines={6}>
       {({ asOfMs, checks }) =>
-        now !== null && (
+        currentForecast !== null && (
           <section className={styles.view} aria-label={texts.title}>
             <TopicLanes
               replica={replica}
               partitionCount={partitionCount}
               asOfMs={asOfMs}
-              current={now.settings}
-              set={whatIf.set}
+              current={currentForecast.settings}
+              set={changedSettings}
               // The lanes are reloaded after each finished task.
               changed={finishedTask}
               // The user can drag the retention limit, which is the same as typing it.
@@ -80,22 +85,22 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
                 {finishedTask !== null && <MaintenanceOutcome finished={finishedTask} onClose={() => setFinishedTask(null)} />}
                 <div className={styles.columns}>
                   <div className={styles.column}>
-                    <StepsList forecast={tried ?? now} asOfMs={asOfMs} checks={checks} />
-                    <CompactionRemovals pass={tried === null ? pass.result : triedPass.result} />
+                    <StepsList forecast={whatIfForecast ?? currentForecast} asOfMs={asOfMs} checks={checks} />
+                    <CompactionRemovals pass={shownPass} />
                   </div>
                   <ForecastComparison forecasts={forecasts} />
                   <WhatIf
                     typed={typedSettings}
-                    read={whatIf}
+                    read={parsedSettings}
                     readOnly={readOnlyReason}
                     onType={typeSetting}
-                    current={now.settings}
+                    current={currentForecast.settings}
                     onClear={() => setTypedSettings({})}
                     onReview={reviewInSettings}
                   />
                 </div>
-                <CompactionGauge now={now} tried={tried} />
-                <Lanes now={now} tried={tried} asOfMs={asOfMs} />
+                <CompactionGauge now={currentForecast} tried={whatIfForecast} />
+                <Lanes now={currentForecast} tried={whatIfForecast} asOfMs={asOfMs} />
               </Section>
             </Shelf>
           </section>

@@ -19,11 +19,18 @@ type SystemTrust = {
 }
 let cachedTrust: SystemTrust | undefined
 
-/** Creating a context parses all trusted certificates, so it is cached for as long as the client's options object exists. */
+/**
+ * Creating a context parses all trusted certificates, so it is cached for as long as the client's options object exists. `trust` is the
+ * system's trust from which the context was made, if any. When that has been read again, the context is created again too.
+ */
 const contextByOptions = new WeakMap<
   TlsOptions,
   { readonly trust: SystemTrust | undefined; readonly context: Promise<tls.SecureContext> }
 >()
+
+function dropSystemTrustUnlessFresh(): void {
+  if (cachedTrust !== undefined && performance.now() - cachedTrust.readAtMs > trustMinAgeMs) cachedTrust = undefined
+}
 
 function getSystemTrust(): SystemTrust {
   if (cachedTrust !== undefined && performance.now() - cachedTrust.readAtMs < trustMaxAgeMs) return cachedTrust
@@ -35,6 +42,7 @@ function getSystemTrust(): SystemTrust {
 
 /** Returns the context with the trusted certificates and the client's key. Rejects with NetworkError if any of them cannot be used. */
 export async function secureContextOf(options: TlsOptions): Promise<tls.SecureContext> {
+  // The system's certificates are not needed if the connection has its own trusted ones, or does not verify the broker at all.
   const needsSystemTrust = options.caPem === undefined && options.rejectUnauthorized !== false
   const requiredTrust = needsSystemTrust ? getSystemTrust() : undefined
   const cached = contextByOptions.get(options)
@@ -46,6 +54,7 @@ export async function secureContextOf(options: TlsOptions): Promise<tls.SecureCo
 
 async function createContext(options: TlsOptions, trust: SystemTrust | undefined): Promise<tls.SecureContext> {
   const { caPem, certificatePem, keyPem } = options
+  // Clients that use the system's trust and have no certificate of their own can all share one context.
   if (trust !== undefined && certificatePem === undefined && keyPem === undefined) return trust.context
   if (caPem !== undefined && !isCertificate(caPem))
     throw createCertificateError('the trusted certificates of this connection cannot be read: they must be PEM text')
@@ -96,6 +105,7 @@ export async function startTls(
   sniName: string | undefined,
   openTransport: () => Promise<object>,
 ): Promise<TlsAttempt> {
+  // The name that the broker's certificate must have. It need not be the one that is sent with SNI.
   const expected = options.serverName ?? host
   // Create the context first, so that no transport is left open if a certificate cannot be used.
   const secureContext = await secureContextOf(options)
@@ -112,7 +122,7 @@ export async function startTls(
     socket,
     failureOf() {
       if (socket.authorized || options.rejectUnauthorized === false) return undefined
-      if (cachedTrust !== undefined && performance.now() - cachedTrust.readAtMs > trustMinAgeMs) cachedTrust = undefined
+      dropSystemTrustUnlessFresh()
       return createRejectionError(String(socket.authorizationError), socket.getPeerCertificate(true), {
         address: `${host}:${port}`,
         expected,
