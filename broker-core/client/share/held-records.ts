@@ -1,3 +1,8 @@
+// Tracks the records that a share consumer has acquired (KIP-932), from the fetch until their acknowledgement. The usual sequence is:
+// 1. `add` queues the fetched records, and `take` delivers them to the application.
+// 2. `decide` stores a record's acknowledgement, and `handOver` passes it on for sending. The record is then no longer held.
+// A `renew` acknowledgement is the exception. It only extends the record's lock, so the record stays, and `requeueRenewed` has it delivered
+// again.
 import type { PartitionOffset } from '../admin/admin-types.ts'
 import type { Deserializer } from '../serializers.ts'
 import type { ShareRecord } from './acquired-records.ts'
@@ -12,8 +17,10 @@ interface Acquired {
 
 interface Delivered extends Acquired {
   /**
-   * An `AcknowledgeType` is the application's acknowledgement, which has not been sent yet. `open`: there is none so far.
-   * `renewed`: a renewal of the record's lock has been sent. `lost`: that renewal has failed.
+   * - `open`: the record has not been acknowledged yet.
+   * - `accept`, `release`, `reject` or `renew`: the record has this acknowledgement, which has not been handed over yet.
+   * - `renewed`: its `renew` acknowledgement has been handed over.
+   * - `lost`: that renewal has failed.
    */
   state: AcknowledgeType | 'open' | 'renewed' | 'lost'
 }
@@ -52,8 +59,8 @@ export class HeldRecords<K, V> {
   }
 
   /**
-   * Delivers up to `max` records, and stops before one that cannot be deserialized. If that is the very first one, it is marked for
-   * release, and RecordDeserializationError is thrown with its raw bytes.
+   * Delivers up to `max` records, and stops before one that cannot be deserialized, so that the records before it still get through. The
+   * next call then starts with that record, marks it for release, and throws RecordDeserializationError with its raw bytes.
    */
   take(max: number): ShareConsumerRecord<K, V>[] {
     const taken: ShareConsumerRecord<K, V>[] = []
@@ -63,7 +70,8 @@ export class HeldRecords<K, V> {
       } catch (error) {
         if (taken.length > 0) break
         this.#markDelivered(next, 'release')
-        throw new RecordDeserializationError(deserialize(next.record, { key: bytes => bytes, value: bytes => bytes }), error)
+        const rawRecord = deserialize(next.record, { key: bytes => bytes, value: bytes => bytes })
+        throw new RecordDeserializationError(rawRecord, error)
       }
       this.#markDelivered(next, 'open')
     }
@@ -83,7 +91,10 @@ export class HeldRecords<K, V> {
     return delivered !== undefined
   }
 
-  /** Like `decide`, but keeps an `accept` or `reject` that the application has already set. */
+  /**
+   * Sets the acknowledgement that the consumer makes by itself when a `for await` loop is done with a record. Unlike `decide`, it does not
+   * override an `accept` or `reject` that the application has already set.
+   */
   settle(position: PartitionOffset, type: 'accept' | 'release'): void {
     const delivered = this.#delivered.get(toKey(position))
     if (delivered !== undefined && delivered.state !== 'accept' && delivered.state !== 'reject') delivered.state = type
@@ -97,13 +108,15 @@ export class HeldRecords<K, V> {
   handOver(): void {
     for (const [key, delivered] of this.#delivered) {
       const { state } = delivered
-      if (state === 'open' || state === 'renewed' || state === 'lost') continue
+      const hasNothingToSend = state === 'open' || state === 'renewed' || state === 'lost'
+      if (hasNothingToSend) continue
       delivered.from.acknowledge(delivered.record, state)
       if (state === 'renew') delivered.state = 'renewed'
       else this.#delivered.delete(key)
     }
   }
 
+  /** Only a failed renewal matters here. After any other acknowledgement, the record is no longer held. */
   acknowledgementFailed(position: PartitionOffset): void {
     const delivered = this.#delivered.get(toKey(position))
     if (delivered?.state === 'renewed') delivered.state = 'lost'

@@ -1,7 +1,10 @@
 // While a failure scenario is running, each broker records in a journal what clients produce, fetch and commit, so that the run can be
 // judged. This file passes each request and its response to the code that writes the entries for its API.
+//
 // It also lets the scenario *hold* (freeze) the application's requests, to inject a fault at an exact moment. Example: the scenario waits
 // for the event 'before-commit'. The next commit *triggers* the hold, and from then on the requests wait until the scenario ends the hold.
+// A request can be held at two points on its way:
+//   record the request → hold ('before-…') → serve it → record the response → hold ('after-…') → send the response
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import type { Api } from '../../kafka/protocol/api.ts'
@@ -40,10 +43,11 @@ type WriterEnv = Pick<Env, 'clock' | 'timers' | 'compression'>
 interface JournaledRequest {
   readonly api: Api
   readonly version: number
-  /** Has the request's `event`, such as 'commit', which stands for 'before-commit' and 'after-commit'. */
+  /** Records the response. It also has the request's `event`, such as 'commit', which stands for 'before-commit' and 'after-commit'. */
   readonly entries: RequestEntries<never>
   /** The hashes of its topics, because a scenario may wait for an event in one topic. Recording the response can add more. */
   readonly seenTopics: readonly number[]
+  /** True for a request of the application that has an event. Other requests, such as heartbeats, go on during a hold. */
   readonly canBeHeld: boolean
 }
 
@@ -76,12 +80,13 @@ export class JournalWriter {
     this.#env = env
   }
 
-  /** Takes a request frame without its size prefix, and returns the result of `serve`. */
+  /** Takes a request frame without its size prefix. `serve` has the broker process the request, and its response is returned unchanged. */
   handle(frame: Uint8Array, from: Pick<Peer, 'isClosed'>, lookups: JournalLookups, serve: () => PendingReply): PendingReply {
     const request = this.#recordRequest(frame, lookups)
     if (request === undefined) return serve()
-    // A fetch can only be held after it was served.
-    if (!request.canBeHeld || request.entries.event === 'fetch') return this.#serveAndRecord(request, from, serve)
+    // There is no event 'before-fetch', so a fetch can only be held after it was served.
+    const canBeHeldBeforeServing = request.canBeHeld && request.entries.event !== 'fetch'
+    if (!canBeHeldBeforeServing) return this.#serveAndRecord(request, from, serve)
     this.#triggerHold('before', request)
     return this.#runAfterHold(() => this.#serveAndRecord(request, from, serve))
   }
@@ -113,8 +118,10 @@ export class JournalWriter {
   /** Records the response, and holds it if the request has taken effect. */
   #onReply(request: JournaledRequest, from: Pick<Peer, 'isClosed'>, reply: ReplyChunks): PendingReply {
     const { event } = request.entries
-    // A commit counts even if its client has gone, but a record is acknowledged or delivered only to a client that is there.
-    if (from.isClosed() && (event === 'produce' || event === 'fetch')) return reply
+    // A Produce or Fetch response that cannot reach its client has neither acknowledged nor delivered any records, so it is not recorded.
+    // A commit is different: it counts even if its client has disconnected.
+    const countsOnlyIfReceived = event === 'produce' || event === 'fetch'
+    if (from.isClosed() && countsOnlyIfReceived) return reply
     const { tookEffect, hasAcquiredRecords } = recordReply(request, reply)
     // A ShareFetch that also acknowledges records has the event 'commit', but it is a fetch too.
     if (hasAcquiredRecords) this.#hold.trigger('after-fetch', request.seenTopics)
@@ -123,14 +130,17 @@ export class JournalWriter {
     return this.#runAfterHold(() => reply)
   }
 
-  /** Starts a hold if the scenario is waiting for this event. A commit that advances no offset never starts one, but can be held. */
+  /**
+   * Starts a hold if the scenario is waiting for this event. A repeated commit, which advances no offset, never starts a hold. It still
+   * waits if another request has started one.
+   */
   #triggerHold(moment: 'before' | 'after', { entries, seenTopics }: JournaledRequest): void {
     if (!entries.isRepeatedCommit) this.#hold.trigger(`${moment}-${entries.event}`, seenTopics)
   }
 
   /**
-   * Calls `proceed` at once if there is no hold. When the scenario ends a hold, it either lets the held requests proceed, or discards
-   * them by closing their connections.
+   * Calls `proceed` when the current hold has ended, or at once if there is none. The scenario can also discard the held requests when it
+   * ends the hold. The promise then rejects with ClosedByFault, which closes the connection.
    */
   #runAfterHold(proceed: () => PendingReply): PendingReply {
     const released = this.#hold.wait(this.#env.timers)

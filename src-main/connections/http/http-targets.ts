@@ -57,7 +57,7 @@ async function dial({ relay, mappings }: ClientTunnel, advertised: Endpoint, tim
 export interface HttpTarget {
   readonly url: string
   readonly dispatcher: Dispatcher
-  /** Names the proxy in error messages. Empty for a direct connection. */
+  /** Names the proxy in error messages. Empty if no proxy is used. */
   readonly via: string
 }
 
@@ -68,37 +68,43 @@ const connectionsMax = 8
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** Returns all ways to reach a service, in the order in which they are tried. */
+/**
+ * Returns all ways to reach a service, in the order in which they are tried. For each of its URLs, the first of these rules applies:
+ * 1. If the service has a proxy of its own, only that proxy is used.
+ * 2. If the Kafka connection's tunnel covers the URL, only the tunnel is used.
+ * 3. Otherwise the proxy from the environment variables is tried, if there is one, and then a direct connection.
+ */
 export async function httpTargets(address: HttpAddress, environment: Environment = process.env): Promise<readonly HttpTarget[]> {
   // Loaded on the first request, because most connections have no REST service.
   const { Agent, buildConnector, EnvHttpProxyAgent, ProxyAgent } = await import('undici')
-  const connect = { ...(await buildTlsOptions(address)), timeout: connectTimeoutMs }
-  const options = { connect, headersTimeout: responseTimeoutMs, bodyTimeout: responseTimeoutMs, connections: connectionsMax }
-  // Plain HTTP requests are sent to the proxy itself, because many proxies only open tunnels to port 443.
-  const proxyOptions = { ...options, requestTls: connect, proxyTunnel: false }
-  const directAgent = new Agent(options)
-  const urls = serviceUrls(address.url)
-  const { proxy } = address
-  if (proxy !== null && proxy !== undefined) {
-    const dispatcher = new ProxyAgent({ ...proxyOptions, uri: buildProxyUri(proxy) })
-    return urls.map(url => ({ url, dispatcher, via: `through the proxy ${proxy.url}` }))
+  const socketOptions = { ...(await buildTlsOptions(address)), timeout: connectTimeoutMs }
+  const agentOptions = {
+    connect: socketOptions,
+    headersTimeout: responseTimeoutMs,
+    bodyTimeout: responseTimeoutMs,
+    connections: connectionsMax,
   }
-  const { route: tunnel } = address
+  // `proxyTunnel: false` sends plain HTTP requests to the proxy without CONNECT, because many proxies allow CONNECT only to port 443.
+  const proxyAgentOptions = { ...agentOptions, requestTls: socketOptions, proxyTunnel: false }
+  const directAgent = new Agent(agentOptions)
+  const urls = serviceUrls(address.url)
+  const { proxy: ownProxy, route: tunnel } = address
+  if (ownProxy !== null && ownProxy !== undefined) {
+    const dispatcher = new ProxyAgent({ ...proxyAgentOptions, uri: buildProxyUri(ownProxy) })
+    return urls.map(url => ({ url, dispatcher, via: `through the proxy ${ownProxy.url}` }))
+  }
+
   const tunnelAgent =
-    tunnel && new Agent({ ...options, connect: tunneledConnector(tunnel, buildConnector(connect), connectTimeoutMs) })
+    tunnel && new Agent({ ...agentOptions, connect: tunneledConnector(tunnel, buildConnector(socketOptions), connectTimeoutMs) })
   const proxyVariables = environmentProxy(environment)
-  const environmentAgent = proxyVariables && new EnvHttpProxyAgent({ ...proxyOptions, ...proxyVariables })
-  // The proxy from the environment is often meant for the internet only, while the service is in the local network. So also try
-  // a direct connection.
-  const listUntunneledTargets = (url: string) => [
-    ...(!environmentAgent || isLoopback(url)
-      ? []
-      : [{ url, dispatcher: environmentAgent, via: 'through the proxy from the environment variables' }]),
-    { url, dispatcher: directAgent, via: '' },
-  ]
-  return urls.flatMap(url =>
-    tunnelAgent && isTunneled(tunnel, url) ? [{ url, dispatcher: tunnelAgent, via: '' }] : listUntunneledTargets(url),
-  )
+  const environmentAgent = proxyVariables && new EnvHttpProxyAgent({ ...proxyAgentOptions, ...proxyVariables })
+  return urls.flatMap((url): HttpTarget[] => {
+    if (tunnelAgent && isTunneled(tunnel, url)) return [{ url, dispatcher: tunnelAgent, via: '' }]
+    const directTarget = { url, dispatcher: directAgent, via: '' }
+    if (!environmentAgent || isLoopback(url)) return [directTarget]
+    // This proxy is often meant for the internet only, while the service is in the local network. So a direct connection is tried too.
+    return [{ url, dispatcher: environmentAgent, via: 'through the proxy from the environment variables' }, directTarget]
+  })
 }
 
 export interface ProxyVariables {

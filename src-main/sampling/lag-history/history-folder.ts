@@ -1,8 +1,8 @@
-// Stores the lag history of one connection as *segments*, each of which covers an hour or a day.
-// The current hour is kept in memory, and each poll's samples are also appended to a *journal* file, so that they survive a restart.
-// Example: at 13:00, the segment with the journal `2026-11-21T12.7.journal` is finished, and `2026-11-21T13.8.journal` is started. 7 and
-// 8 are sequence numbers. In the background, `HistoryMaintenance` then saves the finished segment as `2026-11-21T12.7.samples`.
-// It also downsamples older days to `peaks` files, and converts the files of releases up to 0.3.0 to `imported` files.
+// Stores the lag history of one connection as *segments*, each of which covers an hour or a day. (They are not Kafka's log segments.)
+// The *active* segment, that of the current hour, is kept in memory. Each poll's samples are also appended to its *journal* file, so that
+// they survive a restart. A file is named PERIOD.NUMBER.TYPE, where the number increases with each new journal.
+// Example: at 13:00, the segment with the journal `2026-11-21T12.7.journal` is finished, and `2026-11-21T13.8.journal` is started.
+// In the background, `HistoryMaintenance` then saves the finished segment as `2026-11-21T12.7.samples`.
 import { messageOf } from '../../base/process/process-end.ts'
 import { HistoryFiles } from './history-files.ts'
 import { HistoryMaintenance, type UnsavedSegment } from './history-maintenance.ts'
@@ -10,8 +10,8 @@ import { createJournal, type LagJournal } from './journal.ts'
 import type { MemorySegment, YieldPoint, LagSegment } from './segment.ts'
 import { formatHour, formatName, omitReplacedFiles, parsePeriod, type SegmentName, toDay } from './segment-names.ts'
 
-/** A journal that needs more memory than this is saved before its hour is over. */
-const journalBytesMax = 32 * 2 ** 20
+/** If the active segment needs more memory than this, it is finished before its hour is over. */
+const activeSegmentBytesMax = 32 * 2 ** 20
 
 export interface HistoryOptions {
   readonly folder: string
@@ -26,14 +26,18 @@ export interface ListedSegment extends LagSegment {
   readonly isDownsampled: boolean
 }
 
+/** The samples in memory (`segment`), the name of the file that they will be saved to, and `flush`, which appends to the journal. */
+type ActiveSegment = UnsavedSegment & LagJournal
+
 export class HistoryFolder {
   private readonly options: HistoryOptions
   private readonly files: HistoryFiles
   private readonly maintenance: HistoryMaintenance
   private readonly abort = new AbortController()
+  /** The maintenance waits for these queries before it deletes a file. */
   private readonly runningReads = new Set<Promise<unknown>>()
-  /** The segment that is being written, with its journal. Undefined until the first write. */
-  private activeSegment: (UnsavedSegment & LagJournal) | undefined
+  /** Undefined until the first write. */
+  private activeSegment: ActiveSegment | undefined
   /** The sequence number in the name of the newest journal. */
   private lastNumber: number
   private isJournalFailing = false
@@ -42,7 +46,7 @@ export class HistoryFolder {
     this.options = options
     this.files = new HistoryFiles(options.folder, problem => options.reportProblem(problem))
     const existingFiles = this.files.listSegments()
-    // The number in the name of an imported file is not a sequence number.
+    // An `imported` file was converted from the format of releases up to 0.3.0. Its number is a file size, not a sequence number.
     const sequencedFiles = existingFiles.filter(it => it.type !== 'imported')
     this.lastNumber = sequencedFiles.reduce((last, it) => Math.max(last, it.number), 0)
     this.maintenance = new HistoryMaintenance(
@@ -63,10 +67,10 @@ export class HistoryFolder {
   write(atMs: number, addSamples: (segment: MemorySegment) => void): void {
     if (this.abort.signal.aborted) return
     const period = formatHour(atMs)
-    const journal = this.openJournal(period)
-    addSamples(journal.segment)
+    const active = this.openActiveSegment(period)
+    addSamples(active.segment)
     try {
-      const hasWritten = journal.flush()
+      const hasWritten = active.flush()
       if (!hasWritten) return
       // The disk accepts writes again, so the segments that could not be saved can be retried.
       if (this.isJournalFailing) this.maintenance.queueRun()
@@ -91,23 +95,24 @@ export class HistoryFolder {
     return this.maintenance.lastRun
   }
 
-  /** Stops all writing. The next start converts the journal. */
+  /** Stops all writing. At the next start, the active segment is rebuilt from its journal, and saved. */
   close(): void {
     this.abort.abort()
   }
 
-  /** Returns the current journal. Starts a new one if the hour has changed, or if the current one has grown too large. */
-  private openJournal(period: string): UnsavedSegment & LagJournal {
+  /** Returns the active segment. Starts a new one if the hour has changed, or if the current one has grown too large. */
+  private openActiveSegment(period: string): ActiveSegment {
     const current = this.activeSegment
     if (current !== undefined) {
-      const isFull = current.segment.sizeBytes > journalBytesMax
+      const isFull = current.segment.sizeBytes > activeSegmentBytesMax
       if (current.period === period && !isFull) return current
       this.maintenance.queueForSaving(current)
     }
     this.lastNumber += 1
     const name = { period, number: this.lastNumber }
-    // The type is that of the file to which the segment will be saved once it is finished.
-    this.activeSegment = { ...name, type: 'samples', ...createJournal(this.files.toPath({ ...name, type: 'journal' })) }
+    const journal = createJournal(this.files.toPath({ ...name, type: 'journal' }))
+    // The segment already has the name of the `samples` file to which it will be saved once it is finished.
+    this.activeSegment = { ...name, type: 'samples', ...journal }
     this.maintenance.queueRun()
     return this.activeSegment
   }
@@ -116,6 +121,7 @@ export class HistoryFolder {
   private listSegments(): ListedSegment[] {
     const inMemory = [...this.maintenance.unsavedSegments, ...(this.activeSegment === undefined ? [] : [this.activeSegment])]
     const memorySegmentsByName = new Map(inMemory.map(it => [formatName(it), it.segment]))
+    // Queries never read a journal file. They use the segment in memory, even if it has just been saved.
     const files = this.files.listSegments().filter(it => it.type !== 'journal' && !memorySegmentsByName.has(formatName(it)))
     // A replaced file, such as an hour of a downsampled day, stays on disk until the maintenance deletes it.
     return omitReplacedFiles([...files, ...inMemory])
@@ -124,6 +130,7 @@ export class HistoryFolder {
         const segment = memorySegmentsByName.get(formatName(name)) ?? this.files.open(name)
         return {
           ...parsePeriod(name.period),
+          // The maintenance downsamples each older day to a `peaks` file.
           isDownsampled: name.type === 'peaks',
           find: (kind, keys) => segment.find(kind, keys),
           scan: kind => segment.scan(kind),

@@ -1,5 +1,7 @@
 // The Kafka client with which the app polls a cluster. Each authorization failure (a "denial") adds a line to the cluster's authorizer log,
 // so this client caches denials, and does not request a denied resource again until its backoff is over.
+// Example: an OffsetFetch for the groups a and b is denied for b. The next such request names only a, and the cached denial for b is added
+// to its response.
 import type { Destination, KafkaClient, RequestBody, SendOptions } from '../../../broker-core/client/kafka-client.ts'
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../broker-core/kafka/protocol/api.ts'
@@ -12,29 +14,33 @@ import { withSend } from '../../base/with-send.ts'
 /** Splits the requests of an API by resource, since a broker authorizes each resource separately. */
 interface ResourceSplitter<Req, Res> {
   /** Lists the resources that the request names. */
-  of(request: Req): readonly string[]
+  listResources(request: Req): readonly string[]
   /** Returns the request with only some of its resources. */
-  only(request: Req, isIncluded: (resource: string) => boolean): Req
+  keepResources(request: Req, isIncluded: (resource: string) => boolean): Req
   /** For each denied resource, a response that contains only its denial. */
-  deniedIn(response: Res): readonly (readonly [resource: string, denial: Res])[]
+  listDenials(response: Res): readonly (readonly [resource: string, denial: Res])[]
+  /** Merges responses for different resources into one. */
   join(responses: readonly Res[]): Res
 }
 
 const isDenied = ({ errorCode }: { readonly errorCode: number }): boolean =>
   errorCode !== 0 && errorName(errorCode).endsWith('_AUTHORIZATION_FAILED')
 
-/** For APIs that are authorized as a whole. Their only resource is the cluster, whose name is empty here. */
+/** The cluster needs no name, because a connection has only one. */
+const clusterResource = ''
+
+/** For APIs that are authorized as a whole. Their only resource is the cluster, so there is never more than one response to join. */
 const byCluster: ResourceSplitter<unknown, { readonly errorCode: number }> = {
-  of: () => [''],
-  only: request => request,
-  deniedIn: response => (isDenied(response) ? [['', response]] : []),
+  listResources: () => [clusterResource],
+  keepResources: request => request,
+  listDenials: response => (isDenied(response) ? [[clusterResource, response]] : []),
   join: ([response]) => response as { readonly errorCode: number },
 }
 
 const byGroup: ResourceSplitter<RequestOf<typeof offsetFetch>, ResponseOf<typeof offsetFetch>> = {
-  of: ({ groups }) => groups.map(it => it.groupId),
-  only: (request, isIncluded) => ({ ...request, groups: request.groups.filter(it => isIncluded(it.groupId)) }),
-  deniedIn: response => response.groups.filter(isDenied).map(it => [it.groupId, { ...response, groups: [it] }]),
+  listResources: ({ groups }) => groups.map(it => it.groupId),
+  keepResources: (request, isIncluded) => ({ ...request, groups: request.groups.filter(it => isIncluded(it.groupId)) }),
+  listDenials: response => response.groups.filter(isDenied).map(it => [it.groupId, { ...response, groups: [it] }]),
   join: responses => ({ throttleTimeMs: 0, errorCode: 0, topics: [], groups: responses.flatMap(it => it.groups) }),
 }
 
@@ -42,19 +48,19 @@ const toResourceKey = (it: { readonly resourceType: number; readonly resourceNam
   `${it.resourceType} ${it.resourceName}`
 
 const byConfigResource: ResourceSplitter<RequestOf<typeof describeConfigs>, ResponseOf<typeof describeConfigs>> = {
-  of: ({ resources }) => resources.map(toResourceKey),
-  only: (request, isIncluded) => ({
+  listResources: ({ resources }) => resources.map(toResourceKey),
+  keepResources: (request, isIncluded) => ({
     ...request,
     resources: request.resources.filter(it => isIncluded(toResourceKey(it))),
   }),
-  deniedIn: response => response.results.filter(isDenied).map(it => [toResourceKey(it), { ...response, results: [it] }]),
+  listDenials: response => response.results.filter(isDenied).map(it => [toResourceKey(it), { ...response, results: [it] }]),
   join: responses => ({ throttleTimeMs: 0, results: responses.flatMap(it => it.results) }),
 }
 
 const byTopic: ResourceSplitter<RequestOf<typeof describeProducers>, ResponseOf<typeof describeProducers>> = {
-  of: ({ topics }) => topics.map(it => it.name),
-  only: ({ topics }, isIncluded) => ({ topics: topics.filter(it => isIncluded(it.name)) }),
-  deniedIn: response =>
+  listResources: ({ topics }) => topics.map(it => it.name),
+  keepResources: ({ topics }, isIncluded) => ({ topics: topics.filter(it => isIncluded(it.name)) }),
+  listDenials: response =>
     response.topics.filter(it => it.partitions.some(isDenied)).map(it => [it.name, { ...response, topics: [it] }]),
   join: responses => ({ throttleTimeMs: 0, topics: responses.flatMap(it => it.topics) }),
 }
@@ -72,7 +78,7 @@ const splittersByApi: Readonly<Record<string, ResourceSplitter<unknown, unknown>
 
 /**
  * Picks a dedicated connection for requests that wait on other brokers. Responses arrive in order, so on the shared connection one
- * stalled broker would make a healthy one look unresponsive.
+ * stalled broker would make a healthy one look unresponsive. Returns the name of that connection, or undefined for the shared one.
  */
 export function connectionFor(api: string): string | undefined {
   if (api === 'DescribeShareGroupOffsets') return 'share offsets'
@@ -110,6 +116,7 @@ interface Sending<Req, Res> {
   readonly transmit: (body: RequestBody<Req>) => Promise<Res>
 }
 
+/** Sends a request for the resources that have no cached denial, and updates the cache from its response. */
 async function sendSkippingDenied<Req, Res>(
   { api, body, splitter, transmit }: Sending<Req, Res>,
   denials: DenialCache,
@@ -117,19 +124,24 @@ async function sendSkippingDenied<Req, Res>(
   // A body is either the request itself, or a function that builds it for an API version.
   const buildBody = (version: number): Req => (typeof body === 'function' ? (body as (version: number) => Req)(version) : body)
   const toCacheKey = (resource: string): string => `${api.name} ${resource}`
+  // The version is only chosen when the request is sent, so the resources are read from a request in the newest one.
   const [, newestVersion] = api.versions
-  const resources = splitter.of(buildBody(newestVersion))
-  const cached = resources.map(resource => denials.get(toCacheKey(resource)) as Res | undefined)
-  const cachedDenials = cached.filter(it => it !== undefined)
-  const resourcesToSend = new Set(resources.filter((_, index) => cached[index] === undefined))
-  if (resourcesToSend.size === 0 && cachedDenials.length > 0) return splitter.join(cachedDenials)
-  const response = await transmit(
-    cachedDenials.length === 0 ? body : version => splitter.only(buildBody(version), it => resourcesToSend.has(it)),
-  )
-  const denied = new Map(splitter.deniedIn(response))
+  const cachedDenials: Res[] = []
+  const resourcesToSend = new Set<string>()
+  for (const resource of splitter.listResources(buildBody(newestVersion))) {
+    const cachedDenial = denials.get(toCacheKey(resource)) as Res | undefined
+    if (cachedDenial === undefined) resourcesToSend.add(resource)
+    else cachedDenials.push(cachedDenial)
+  }
+  const hasCachedDenials = cachedDenials.length > 0
+  if (hasCachedDenials && resourcesToSend.size === 0) return splitter.join(cachedDenials)
+
+  const buildReducedBody = (version: number): Req => splitter.keepResources(buildBody(version), it => resourcesToSend.has(it))
+  const response = await transmit(hasCachedDenials ? buildReducedBody : body)
+  const newDenials = new Map(splitter.listDenials(response))
   for (const resource of resourcesToSend) {
-    if (denied.has(resource)) denials.markDenied(toCacheKey(resource), denied.get(resource))
+    if (newDenials.has(resource)) denials.markDenied(toCacheKey(resource), newDenials.get(resource))
     else denials.markAllowed(toCacheKey(resource))
   }
-  return cachedDenials.length === 0 ? response : splitter.join([response, ...cachedDenials])
+  return hasCachedDenials ? splitter.join([response, ...cachedDenials]) : response
 }

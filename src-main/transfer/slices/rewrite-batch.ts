@@ -37,7 +37,10 @@ interface RecordChange {
 /** The default for `moveTime`, the function that shifts every timestamp of a batch. */
 const sameTime = (timestampMs: number): number => timestampMs
 
-/** Decides about one record. `same` copies its bytes. A change, even an empty one, encodes it again with a new offset and time delta. */
+/** Keeps the content of a record, but has it encoded again, so that its offset delta and timestamp delta fit the new batch header. */
+const reencodeOnly: RecordChange = {}
+
+/** Decides about one record. With `same`, its bytes are copied, including its deltas. With a `RecordChange`, it is encoded again. */
 export type Rewrite = (record: BatchRecord) => 'same' | 'dropped' | RecordChange
 
 /**
@@ -56,8 +59,10 @@ export function cutBatch(batch: Uint8Array, { from, to }: { readonly from: numbe
   const lastOffsetDelta = Math.min(to - 1, header.baseOffset + header.lastOffsetDelta) - baseOffset
   const isEntirelyInRange = lastOffsetDelta === header.lastOffsetDelta
   if (isEntirelyInRange) return batch
+  // Without idempotence, the sequence is -1. Otherwise it advances past the records that are cut off at the start.
   const baseSequence = header.baseSequence < 0 ? -1 : sequenceAfter(header.baseSequence, baseOffset - header.baseOffset)
-  const keepInRange: Rewrite = ({ offset }) => (offset >= from && offset < to ? {} : 'dropped')
+  // The base offset may have changed, so the records cannot be copied as they are.
+  const keepInRange: Rewrite = ({ offset }) => (offset >= from && offset < to ? reencodeOnly : 'dropped')
   return rebuildBatch(batch, { ...header, baseOffset, lastOffsetDelta, baseSequence }, keepInRange, codecs)
 }
 
@@ -72,31 +77,36 @@ function rebuildBatch(
   codecs: BatchCodecs,
   moveTime = sameTime,
 ): Uint8Array {
-  const baseTimestampMs = moveTime(header.baseTimestampMs)
+  const movedBaseTimestampMs = moveTime(header.baseTimestampMs)
   // These functions take the position of the batch in its buffer, which is always 0 here.
   const originalBaseOffset = batchBaseOffset(batch, 0)
   const isAppendTime = batchIsLogAppendTime(batch, 0)
   const cursor = openRecords(batch, 0, codecs.compression)
   const kept = new RecordWriter(cursor)
   const isTrimmed = header.lastOffsetDelta !== batchLastOffsetDelta(batch, 0)
+  // The batch also counts as changed if its timestamps move, or once a record is dropped or encoded again.
   let isChanged = isTrimmed || moveTime(header.maxTimestampMs) !== header.maxTimestampMs
   let maxTimestampMs = -1
   while (cursor.next()) {
-    const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta
+    const storedTimestampMs = header.baseTimestampMs + cursor.timestampDelta
+    // With LogAppendTime, consumers ignore the timestamp that is stored in the record, and see the batch's maximum timestamp instead.
+    const timestampMs = isAppendTime ? header.maxTimestampMs : storedTimestampMs
     const offset = originalBaseOffset + cursor.offsetDelta
     const outcome = rewrite({ offset, timestampMs, key: cursor.key(), value: cursor.value(), headers: headersOf(cursor) })
     isChanged ||= outcome !== 'same'
     if (outcome === 'dropped') continue
     if (outcome === 'same') kept.copy()
     else {
-      const movedTimestampMs = moveTime(header.baseTimestampMs + cursor.timestampDelta)
-      kept.change(offset - header.baseOffset, movedTimestampMs - baseTimestampMs, outcome)
+      const newOffsetDelta = offset - header.baseOffset
+      const newTimestampDelta = moveTime(storedTimestampMs) - movedBaseTimestampMs
+      kept.change(newOffsetDelta, newTimestampDelta, outcome)
     }
     maxTimestampMs = Math.max(maxTimestampMs, moveTime(timestampMs))
   }
   if (!isChanged) return batch
+  // An empty batch has no record to take its maximum timestamp from, so it keeps the original one.
   if (kept.count === 0) maxTimestampMs = moveTime(header.maxTimestampMs)
-  return finishBatch(batch, kept, { ...header, baseTimestampMs, maxTimestampMs }, codecs)
+  return finishBatch(batch, kept, { ...header, baseTimestampMs: movedBaseTimestampMs, maxTimestampMs }, codecs)
 }
 
 const compressionBits = 0x07
@@ -141,8 +151,9 @@ class RecordWriter {
   change(offsetDelta: number, timestampDelta: number, change: RecordChange): void {
     const cursor = this.#cursor
     const { key = cursor.key(), value = cursor.value(), headerValues } = change
-    const headers = headerValues && encodeHeaders(cursor, headerValues)
-    const headersBytes = headers?.length ?? cursor.end - cursor.headersAt
+    // Without new values, the original headers are copied. They take up the rest of the record.
+    const newHeaders = headerValues && encodeHeaders(cursor, headerValues)
+    const headersBytes = newHeaders?.length ?? cursor.end - cursor.headersAt
     // A record starts with one byte of attributes and its two deltas. A *block* is a varint length (-1 for null) followed by the bytes.
     const frontBytes = 1 + varintBytes(timestampDelta) + varintBytes(offsetDelta)
     const bodyBytes = frontBytes + blockBytes(key) + blockBytes(value) + varintBytes(cursor.headerCount) + headersBytes
@@ -156,14 +167,14 @@ class RecordWriter {
     at = writeBlock(bytes, at, key)
     at = writeBlock(bytes, at, value)
     at = writeVarint(bytes, at, cursor.headerCount)
-    if (headersBytes > 0) bytes.set(headers ?? cursor.bytes.subarray(cursor.headersAt, cursor.end), at)
+    if (headersBytes > 0) bytes.set(newHeaders ?? cursor.bytes.subarray(cursor.headersAt, cursor.end), at)
   }
 
   toBatch(): Uint8Array {
     return this.#bytes.subarray(0, this.#length)
   }
 
-  /** Returns the position of the new record. */
+  /** Reserves room for one more record, and returns its position. This may replace `#bytes` with a larger buffer. */
   #append(sizeBytes: number): number {
     const at = this.#length
     this.count += 1

@@ -1,3 +1,8 @@
+// Diagnoses a sink connector that is stuck on a record which its JSON converter cannot read. The stack trace does not name the record, so
+// the sink's pending records, which are those after its committed offsets, are scanned to find out two things:
+// 1. Which record is it? The *candidates* are the records whose key or value would fail in the way that the stack trace describes.
+// 2. Would skipping it help? It would if there are also records that the converters can read.
+// Each scan depends on the results before it, so a value in these hooks is undefined until its scan has finished.
 import { useState } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectorConfig, ConnectorDetail } from '../../../src-main/contract/views/connect.ts'
@@ -13,15 +18,17 @@ import {
   plainJsonSettings,
   buildReadableFilter,
 } from './record-failure.ts'
-import type { FailingRecord, FailureExtent, ConvertedPart } from './record-failure.ts'
+import type { FailingRecord, FailureExtent, ConvertedPart, JsonFailure } from './record-failure.ts'
 import { isFailedRead } from '../../../src-main/contract/coverage.ts'
 
 /** The most records to scan per partition. Tasks commit periodically, so the failing record may be far past the committed offset. */
 const scannedRecordsMax = 100_000
 /** The scan stops after this many failing records, so other partitions may contain more. */
 const failingMax = 100
-const several = 2
+/** It only matters whether no record, one record or several are unreadable, so they are counted no further than this. */
+const unreadableCountMax = 2
 
+/** The topic and the offset ranges to scan. Each step adds its own filter. */
 type Scan = Omit<InputOf<'records.scan'>, 'filter'>
 
 export interface StuckSink {
@@ -33,40 +40,60 @@ export interface StuckSink {
   readonly suggestedConfig: ConnectorConfig | undefined
 }
 
-/**
- * Diagnoses a sink connector whose JSON converter has failed, if it consumes a single topic. The stack trace does not name the record, so
- * this scans the uncommitted records for those that would fail in the same way. It then checks whether other records are readable.
- * `connection` is null if the Connect workers use another cluster.
- */
+/** Scans only if the sink consumes a single topic. `connection` is null if the Connect workers use another cluster. */
 export function useStuckSink(connection: string | null, detail: ConnectorDetail, trace: string): StuckSink {
+  // This is undefined unless the JSON converter has failed. Its `parts` are the suspects: the key, the value, or both.
   const failure = parseJsonFailure(trace, detail.config)
   const scan = usePendingRecordsScan(failure === undefined ? null : connection, detail)
-  // First, find the records whose key or value matches the stack trace.
-  const buildPartFilter = (part: ConvertedPart) => (failure?.parts.includes(part) ? buildFailingFilter(failure, part) : undefined)
-  const failingKeys = useMatches(scan, buildPartFilter('key'), failingMax)
-  const failingValues = useMatches(scan, buildPartFilter('value'), failingMax)
-  const candidates = failingKeys && failingValues ? [...withPart('key', failingKeys), ...withPart('value', failingValues)] : []
+  const candidates = useCandidates(scan, failure)
   const firstPerPartition = pickFirstPerPartition(candidates)
   const [firstCandidate] = firstPerPartition
-
-  // Then count the records that are unreadable for any reason. It only matters whether there are none, one or several.
   const readableFilter = failure && firstCandidate && buildReadableFilter(failure, firstCandidate.part, detail.config)
-  const unreadableFilter = readableFilter && `value !== null && !(${readableFilter})`
-  const unreadableCount = useMatches(scan, unreadableFilter, several)?.length
-
-  // Finally, look for one readable record. If several are unreadable, the format may have changed, so only later records count.
-  const readableScan = scan && unreadableCount === several ? startScanAt(scan, firstPerPartition) : scan
-  const readableRows = useMatches(unreadableCount === undefined ? undefined : readableScan, readableFilter, 1)
+  const readability = useReadability(scan, readableFilter, firstPerPartition)
 
   // A scan that stopped at its limit may have missed candidates in other partitions.
   const hasSeenAllPartitions = candidates.length < failingMax || scan?.ranges?.length === 1
+  // If several partitions have a candidate, it is unknown which of them the sink has reached.
   const isOnlyCandidate = failure?.isCertain && firstPerPartition.length === 1 && hasSeenAllPartitions
+  // Without a candidate, the last suspect is blamed. That is the value if both parts are suspected.
   const failedPart = firstCandidate?.part ?? failure?.parts.at(-1)
   return {
     record: isOnlyCandidate && scan && firstCandidate ? { ...firstCandidate, topic: scan.topic } : undefined,
-    extent: classifyFailure(trace, readableRows && { failing: unreadableCount ?? 0, hasReadable: readableRows.length > 0 }),
+    extent: classifyFailure(trace, readability),
+    // If the JSON only lacks its `schema` and `payload` envelope, the fix is to turn schemas off.
     suggestedConfig: failure?.lacksSchema && failedPart ? plainJsonSettings(failedPart) : undefined,
   }
+}
+
+/** Finds the records whose key or value matches the stack trace. The result is empty until both scans have finished. */
+function useCandidates(scan: Scan | undefined, failure: JsonFailure | undefined): FailingRecord[] {
+  const buildPartFilter = (part: ConvertedPart) => (failure?.parts.includes(part) ? buildFailingFilter(failure, part) : undefined)
+  const failingKeys = useMatches(scan, buildPartFilter('key'), failingMax)
+  const failingValues = useMatches(scan, buildPartFilter('value'), failingMax)
+  if (failingKeys === undefined || failingValues === undefined) return []
+  return [...withPart('key', failingKeys), ...withPart('value', failingValues)]
+}
+
+/**
+ * Counts the records that the converters cannot read, for whatever reason (`failing`), and then looks for one that they can read.
+ * `readableFilter` is a JavaScript expression. Without it, nothing is scanned, and neither kind of record is found.
+ */
+function useReadability(
+  scan: Scan | undefined,
+  readableFilter: string | undefined,
+  firstPerPartition: readonly FailingRecord[],
+): { readonly failing: number; readonly hasReadable: boolean } | undefined {
+  // A tombstone counts as neither readable nor unreadable.
+  const unreadableFilter = readableFilter && `value !== null && !(${readableFilter})`
+  const unreadableCount = useMatches(scan, unreadableFilter, unreadableCountMax)?.length
+
+  // If several records are unreadable, the topic's format may have changed, so a readable record counts only if it follows the failure.
+  const areSeveralUnreadable = unreadableCount === unreadableCountMax
+  const readableScan = scan && areSeveralUnreadable ? startScanAt(scan, firstPerPartition) : scan
+  const isStillCounting = unreadableCount === undefined
+  const readableRows = useMatches(isStillCounting ? undefined : readableScan, readableFilter, 1)
+  if (readableRows === undefined) return undefined
+  return { failing: unreadableCount ?? 0, hasReadable: readableRows.length > 0 }
 }
 
 const withPart = (part: ConvertedPart, rows: readonly RecordRow[]): FailingRecord[] => rows.map(row => ({ part, row }))
@@ -105,6 +132,7 @@ function usePendingRecordsScan(connection: string | null, detail: ConnectorDetai
 /** Scans with a JavaScript filter. Returns the matches, or undefined until the scan has finished. Without a filter, there are none. */
 function useMatches(scan: Scan | undefined, expression: string | undefined, hitsMax: number): readonly RecordRow[] | undefined {
   const input = scan && expression ? { ...scan, filter: { kind: 'javascript', expression } as const, hitsMax } : null
+  // The hits are stored with this key, so that those of an earlier scan are not returned after the input has changed.
   const key = JSON.stringify(input)
   const [hits, setHits] = useState({ key: '', rows: [] as readonly RecordRow[], isDone: false })
   useStream(

@@ -1,6 +1,6 @@
 // The controller's handling of partition reassignments. Each `decide…` function changes nothing itself: it returns the response, and
 // the records to append to the metadata log. While [1, 2] is being reassigned to [2, 3], the partition has the replicas [2, 3, 1], of
-// which 3 is in `addingReplicas` and 1 is in `removingReplicas`.
+// which 3 is in `addingReplicas` and 1 is in `removingReplicas`. Ids such as LEAD-09 name the rules in docs/rules/leadership.md.
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterPartitionReassignments } from '../../../kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import type { listPartitionReassignments } from '../../../kafka/protocol/messages/46-list-partition-reassignments.ts'
@@ -67,8 +67,8 @@ function findCompleteReplicas({ isr, eligibleLeaderReplicas, lastKnownElr }: Par
 }
 
 /**
- * Starts a reassignment to `target` (LEAD-09). If it replaces one that is in progress, the replicas that only the earlier one was adding
- * are dropped at once (LEAD-10). But if only those replicas have all the data, they stay until the new reassignment is complete.
+ * Starts a reassignment to `target` (LEAD-09). It may replace one that is in progress (LEAD-10). For example, while [1] is being reassigned
+ * to [2], the new target [3] results in the replicas [3, 1]: broker 2, which only the earlier reassignment was adding, is dropped at once.
  */
 function planStart(
   state: ControllerState,
@@ -76,6 +76,7 @@ function planStart(
   target: readonly number[],
   mayChangeFactor: boolean,
 ): WantedChange | Refusal {
+  // A reassignment may change the replication factor, so no particular number of replicas is required here.
   const requiredReplicaCount = undefined
   const problem = manualAssignmentProblem(state.image, target, requiredReplicaCount)
   if (problem !== undefined) return refusal('INVALID_REPLICA_ASSIGNMENT', problem)
@@ -86,11 +87,7 @@ function planStart(
       `The replication factor is changed from ${original.length} to ${target.length}, which the request does not allow.`,
     )
   }
-  const isOriginalOrTarget = (replica: number): boolean => original.includes(replica) || target.includes(replica)
-  const completeReplicas = findCompleteReplicas(partition)
-  const keptForTheirData = completeReplicas.some(isOriginalOrTarget)
-    ? []
-    : completeReplicas.filter(replica => partition.replicas.includes(replica))
+  const keptForTheirData = listReplicasNeededForData(partition, [...original, ...target])
   const removingReplicas = [...original, ...keptForTheirData].filter(replica => !target.includes(replica))
   const replicas = [...target, ...removingReplicas]
   return {
@@ -100,6 +97,16 @@ function planStart(
     isr: partition.isr.filter(replica => replicas.includes(replica)),
     directories: assignDirectories(state, partition, replicas),
   }
+}
+
+/**
+ * If none of the `stayingReplicas` has all acknowledged records, dropping the others at once would lose data. Returns the replicas that
+ * must therefore stay too, until the reassignment is complete. Usually there are none.
+ */
+function listReplicasNeededForData(partition: PartitionImage, stayingReplicas: readonly number[]): readonly number[] {
+  const completeReplicas = findCompleteReplicas(partition)
+  const isDataSafe = completeReplicas.some(replica => stayingReplicas.includes(replica))
+  return isDataSafe ? [] : completeReplicas.filter(replica => partition.replicas.includes(replica))
 }
 
 /** Returns the log directory of each replica. An existing replica keeps its directory. */
@@ -133,7 +140,8 @@ export function decideListReassignments(
   const requested = request.topics && new Map(request.topics.map(topic => [topic.name, new Set(topic.partitionIndexes)]))
   const byTopic = new Map<string, PartitionImage[]>()
   for (const { topic, partition } of partitionsWhere(state.image, isReassigning)) {
-    if (requested !== null && requested.get(topic.name)?.has(partition.partition) !== true) continue
+    const isRequested = requested === null || requested.get(topic.name)?.has(partition.partition) === true
+    if (!isRequested) continue
     byTopic.set(topic.name, [...(byTopic.get(topic.name) ?? []), partition])
   }
   const topics = [...byTopic].map(([name, partitions]) => ({

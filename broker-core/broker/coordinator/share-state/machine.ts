@@ -1,6 +1,11 @@
 // The share coordinator's state machine, which stores the state of share partitions in `__share_group_state` (KIP-932). For each request,
-// `decide` returns an answer and facts, without changing the state. The facts are the records to append, which `evolve` then applies:
-// a ShareSnapshot replaces a share partition's state, and a ShareUpdate amends it. The ticket ties an answer to its waiting request.
+// `decide` returns the response, and the records to append, without changing the state. `evolve` then applies those records: a
+// ShareSnapshot replaces a share partition's state, and a ShareUpdate amends it. The coordinator runtime calls such a record a *fact*.
+//
+// A share partition has three epochs:
+// - The *leader epoch* fences former leaders of the partition. A `read` request raises it.
+// - The *state epoch* fences writes from before the group coordinator last initialized the state. An `initialize` request raises it.
+// - The *snapshot epoch* only numbers the snapshots.
 import { type ShareStateRecord, decodeShareRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
 import {
   type Decision,
@@ -46,14 +51,18 @@ export type ShareStateRequest =
   | { readonly kind: 'write'; readonly id: SharePartitionId; readonly change: ShareStateChange }
   | { readonly kind: 'initialize'; readonly id: SharePartitionId; readonly start: InitialState }
   | { readonly kind: 'delete'; readonly id: SharePartitionId }
+  /** Deletes the share partitions of all topics that no longer exist. */
   | { readonly kind: 'forget-topics'; readonly isGone: (topicId: string) => boolean }
+  /** Writes a snapshot of every share partition, so that the log before those snapshots can be deleted. */
   | { readonly kind: 'snapshot-all' }
 
 export interface ShareStateCommand {
+  /** Identifies the waiting request that gets the response. */
   readonly ticket: Ticket<never>
   readonly request: ShareStateRequest
 }
 
+/** The records that a request appends, if any, and its response. */
 interface Outcome {
   readonly facts?: readonly ShareStateRecord[]
   readonly answer: StoreAnswer | StoreAnswer<StoredShareState>
@@ -112,6 +121,7 @@ function initialize(
   if (previous !== undefined && start.stateEpoch < previous.stateEpoch) return { answer: { error: 'FENCED_STATE_EPOCH' } }
   const state: SharePartitionState = {
     id,
+    // `createSnapshot` adds 1, so the first snapshot has the epoch 0.
     snapshotEpoch: previous?.snapshotEpoch ?? -1,
     createTimestamp: context.nowMs,
     updateCount: 0,
@@ -129,19 +139,19 @@ function initialize(
 function read(state: SharePartitionState, leaderEpoch: number, context: Context): Outcome {
   if (leaderEpoch < state.leaderEpoch) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
   const { startOffset, stateBatches, stateEpoch } = state
-  // A new leader's first read stores its epoch, which fences the earlier leaders.
-  const facts =
-    leaderEpoch > state.leaderEpoch
-      ? [createChangeRecord(state, { ...state, leaderEpoch, stateBatches: noBatches }, context)]
-      : []
-  return { answer: { error: 'NONE', stateEpoch, startOffset, stateBatches }, facts }
+  const answer: StoreAnswer<StoredShareState> = { error: 'NONE', stateEpoch, startOffset, stateBatches }
+  const isNewLeader = leaderEpoch > state.leaderEpoch
+  if (!isNewLeader) return { answer, facts: [] }
+  // A new leader's first read stores its epoch, which fences the earlier leaders. A change lists only the batches that it alters.
+  const epochOnlyChange = { ...state, leaderEpoch, stateBatches: noBatches }
+  return { answer, facts: [createChangeRecord(state, epochOnlyChange, context)] }
 }
 
 function write(state: SharePartitionState, change: ShareStateChange, context: Context): Outcome {
   if (change.leaderEpoch < state.leaderEpoch) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
   if (change.stateEpoch < state.stateEpoch) return { answer: { error: 'FENCED_STATE_EPOCH' } }
   if (!change.stateBatches.every(isValidRange)) return { answer: { error: 'INVALID_REQUEST', message: invalidRangeMessage } }
-  // A write never changes an epoch. Only `read` raises the leader epoch, and only `initialize` the state epoch.
+  // The epochs of a write are only checked. Even a higher leader epoch is not stored.
   return { answer: success, facts: [createChangeRecord(state, { ...change, leaderEpoch: state.leaderEpoch }, context)] }
 }
 
@@ -150,6 +160,7 @@ const invalidRangeMessage = 'A state batch begins before offset 0, or ends befor
 
 /** Returns the record that stores a change: usually an update, but a full snapshot once enough updates have accumulated. */
 function createChangeRecord(state: SharePartitionState, change: ShareStateChange, context: Context): ShareStateRecord {
+  // The start offset never moves back.
   const startOffset = Math.max(change.startOffset, state.startOffset)
   const updatedFields = {
     leaderEpoch: change.leaderEpoch,
@@ -157,7 +168,8 @@ function createChangeRecord(state: SharePartitionState, change: ShareStateChange
     deliveryCompleteCount: mergeDeliveryCompleteCount(state, change),
   }
   if (state.updateCount < context.updatesPerSnapshot) {
-    // An update has only the changed batches. Combining them with none sorts them, and drops what lies before the start offset.
+    // A state batch is a range of offsets with their delivery state. An update has only the changed batches, so they are not merged with
+    // the stored ones. `combinedBatches` is still needed to sort them, and to drop the offsets before the start offset.
     const stateBatches = combinedBatches(noBatches, change.stateBatches, startOffset)
     return { type: 'ShareUpdate', key: state.id, value: { snapshotEpoch: state.snapshotEpoch, ...updatedFields, stateBatches } }
   }
@@ -176,6 +188,7 @@ function mergeDeliveryCompleteCount(state: SharePartitionState, change: ShareSta
   return (change.startOffset > state.startOffset ? change : state).deliveryCompleteCount
 }
 
+/** A snapshot has the whole state except for `updateCount`, which is only kept in memory. */
 function createSnapshot({ id, updateCount: _updateCount, ...state }: SharePartitionState, { nowMs }: Context): ShareStateRecord {
   return { type: 'ShareSnapshot', key: id, value: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } }
 }

@@ -1,5 +1,7 @@
 // Looks for a poison pill: a record that explains why a consumer is stuck or has exited, because its format is odd. For example, it is
 // plain text among JSON records, or names a schema id that the registry does not have. Only the formats of the records are examined.
+// An odd record is reported if it is a *plausible* cause (`isPlausibleCause`). Unless it is also a *proven* one (`isProvenCause`), it is
+// called a candidate, and the message says that there is doubt.
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import { unknownSchemaIdFix } from '../error-table.ts'
@@ -19,15 +21,21 @@ export interface RecordFormats {
   readonly value: Format
 }
 
-/** Where a consumer has stopped or loops. The record that it fails on is at `offset` or, with batched commits, after it. */
+/**
+ * Where a consumer has stopped or loops. `offset` is its committed offset or, without one, the first offset that it received. The record
+ * that it fails on is at `offset` or, with batched commits, after it.
+ */
 export interface Stop extends PartitionPosition {
   /** Set if the consumer has disconnected, which it may have done for any reason. */
   readonly exit?: {
     /** The offset after the last record that it received. */
     readonly end: number
     /**
-     * How the consumer has committed. With `automatic`, the committed offset may be one past the failing record, because most libraries
-     * commit what they have handed to the application. With `exact` it is not. With `none`, its group has no committed offset.
+     * How the consumer has committed:
+     * - `automatic`: the offset may be one past the failing record, because most libraries commit what they have handed to the application.
+     * - `exact`: the committed offset is not past the failing record.
+     * - `none`: its group has no committed offset.
+     * - `no-group`: it has no group, and so cannot commit.
      */
     readonly commit: 'automatic' | 'exact' | 'none' | 'no-group'
     /** True if it has left its group, which suggests that it closed normally. */
@@ -62,8 +70,14 @@ export const noOddRecords: OddRecords = { at: () => undefined }
 
 /** What is odd about a record. */
 interface Oddity extends Pick<OddRecord, 'what' | 'fix' | 'unknownSchema'> {
+  /** Continues the sentence after `what`. */
   readonly detail: string
-  /** From strongest evidence to weakest. `schema` contradicts the registry, few consumers expect `format`, and many handle `legal`. */
+  /**
+   * How likely the oddity is to break a consumer, from most to least:
+   * - `schema`: the record contradicts the registry.
+   * - `format`: the record has a format that few consumers expect, such as malformed JSON.
+   * - `legal`: the record is a tombstone or has an empty value, which many consumers handle.
+   */
   readonly strength: 'schema' | 'format' | 'legal'
 }
 
@@ -75,22 +89,47 @@ export function findOddRecord(stop: Stop, records: readonly RecordFormats[], reg
   // An automatic commit may already include the failing record.
   const firstSuspectOffset = exit?.commit === 'automatic' ? offset - 1 : offset
   const processed = records.filter(it => it.offset < firstSuspectOffset)
-  const usual = findUsualKind(processed.length > 0 ? processed : records)
+  const mayHaveReceived = (record: RecordFormats) => exit === undefined || record.offset < exit.end
+  const suspects = records.filter(it => it.offset >= firstSuspectOffset && mayHaveReceived(it))
+
+  const usualKind = findUsualKind(processed.length > 0 ? processed : records)
   const findOddity = (record: RecordFormats) =>
     checkSchema(topic, 'value', record, registry) ??
     checkSchema(topic, 'key', record, registry) ??
-    checkFormat(record.value, usual)
-  // An oddity that the consumer has already got past cannot be the cause.
-  const tolerated = new Set(processed.map(it => findOddity(it)?.what))
-  const mayHaveReceived = (record: RecordFormats) => exit === undefined || record.offset < exit.end
-  const suspects = records.filter(it => it.offset >= firstSuspectOffset && mayHaveReceived(it))
-  const checked = suspects.map(record => ({ at: record.offset, oddity: findOddity(record) }))
+    checkFormat(record.value, usualKind)
+  const suspicions = suspects.map(record => ({ at: record.offset, oddity: findOddity(record) }))
   // If the consumer has processed nothing, even an ordinary first record may be the cause: it may be using the wrong deserializer.
+  // This suspicion is added last, so any plausible oddity in the records takes precedence.
   const [firstSuspect] = suspects
   if (processed.length === 0 && firstSuspect !== undefined)
-    checked.push({ at: firstSuspect.offset, oddity: checkSchemaNeverFetched(firstSuspect.value, registry) })
-  const culprit = checked.find(it => it.oddity && !tolerated.has(it.oddity.what) && explainsStop(it.oddity, it.at, stop))
-  return culprit?.oddity === undefined ? undefined : describeOddRecord(culprit.oddity, culprit.at, stop, registry)
+    suspicions.push({ at: firstSuspect.offset, oddity: checkSchemaNeverFetched(firstSuspect.value, registry) })
+
+  // An oddity that the consumer has already got past in another record cannot be the cause.
+  const toleratedOddities = new Set(processed.map(it => findOddity(it)?.what))
+  for (const { at, oddity } of suspicions) {
+    if (oddity === undefined || toleratedOddities.has(oddity.what)) continue
+    if (isPlausibleCause(oddity, at, stop)) return describeOddRecord(oddity, at, stop, registry)
+  }
+  return undefined
+}
+
+/**
+ * Whether an oddity at offset `at` is a plausible cause. For a stuck consumer, any oddity is. A consumer that has exited may simply have
+ * finished its work, so an oddity that is weaker than `schema` counts only if there are also signs of a failure.
+ */
+function isPlausibleCause({ strength }: Oddity, at: number, { offset, exit }: Stop): boolean {
+  if (exit === undefined || strength === 'schema') return true
+  // The first sign of a failure is that records were left uncommitted. A consumer without a group cannot show it.
+  const hasCommittedEverything = offset >= exit.end
+  if (exit.commit === 'no-group' || hasCommittedEverything) return false
+
+  const hasUnexpectedFormat = strength === 'format'
+  const mayHaveCrashed = !exit.hasLeft
+  // Without a commit, it is unknown how far the consumer got, and either of these signs is enough.
+  if (exit.commit === 'none') return hasUnexpectedFormat || mayHaveCrashed
+  // A record after the committed offset may only have been prefetched, so it needs both signs.
+  const isWhereConsumerStopped = at <= offset
+  return isWhereConsumerStopped || (hasUnexpectedFormat && mayHaveCrashed)
 }
 
 /** Whether anything shows that the consumer fails on exactly the odd record at offset `at`. */
@@ -112,26 +151,14 @@ function describeOddRecord(oddity: Oddity, at: number, stop: Stop, registry: Kno
   return { offset: at, what, sentence, fix, isCandidate, unknownSchema }
 }
 
-/**
- * Whether an oddity at offset `at` is a plausible cause. For a stuck consumer, any oddity is. A consumer that has exited may simply have
- * finished its work, so a weaker oddity counts only if there are also signs of a failure.
- */
-function explainsStop({ strength }: Oddity, at: number, { offset, exit }: Stop): boolean {
-  if (exit === undefined || strength === 'schema') return true
-  const hasCommittedEverything = offset >= exit.end
-  if (exit.commit === 'no-group' || hasCommittedEverything) return false
-  if (exit.commit === 'none') return strength === 'format' || !exit.hasLeft
-  // A consumer that commits and closes has probably only prefetched the later records.
-  return at <= offset || (strength === 'format' && !exit.hasLeft)
-}
-
-/** The format of at least two thirds of the values, or else the first structured one. */
+/** Returns the format of at least two thirds of the non-null values. Failing that, it returns JSON or `framed`, whichever occurs first. */
 function findUsualKind(records: readonly RecordFormats[]): Format['kind'] | undefined {
   const kinds = records.map(it => it.value.kind).filter(it => it !== 'null')
-  const usual = [...new Set(kinds)].find(kind => 3 * kinds.filter(it => it === kind).length >= 2 * kinds.length)
-  return usual ?? kinds.find(it => it === 'JSON' || it === 'framed')
+  const hasTwoThirds = (kind: Format['kind']) => 3 * kinds.filter(it => it === kind).length >= 2 * kinds.length
+  return [...new Set(kinds)].find(hasTwoThirds) ?? kinds.find(it => it === 'JSON' || it === 'framed')
 }
 
+/** Compares a key or value with the registry. Keys are only checked if the registry has a subject for the topic's keys. */
 function checkSchema(
   topic: string,
   part: 'key' | 'value',
@@ -160,19 +187,26 @@ function checkSchema(
   return format.state === 'mismatch' ? { strength: 'schema', what: 'does not match its schema', detail, fix } : undefined
 }
 
+/** Compares a value with the `usual` format of its neighbours. */
 function checkFormat({ kind }: Format, usual: Format['kind'] | undefined): Oddity | undefined {
   const fix = 'Handle null and empty values before deserializing.'
   if (kind === 'null') return { strength: 'legal', what: 'is a tombstone', detail: ': its value is null', fix }
   if (kind === 'empty') return { strength: 'legal', what: 'has an empty value', detail: '', fix }
-  if (kind === 'malformed JSON' && usual !== 'text' && usual !== 'binary data')
+  const isTopicUnstructured = usual === 'text' || usual === 'binary data'
+  if (kind === 'malformed JSON' && !isTopicUnstructured)
     return { strength: 'format', what: 'is malformed JSON', detail: '', fix: sameFormatFix }
-  // Text among binary values is not odd, because binary formats can look like text by chance.
-  const wouldMismatchMatter =
-    usual === 'JSON' || usual === 'framed' || (usual === 'text' && (kind === 'binary data' || kind === 'framed'))
-  if (!wouldMismatchMatter || kind === usual) return undefined
+  if (!isOddAmong(kind, usual)) return undefined
   const describeKind = (it: Format['kind']) => (it === 'framed' ? "in a schema registry's wire format" : it)
   const detail = `: its value is ${describeKind(kind)}, and theirs are ${describeKind(usual)}`
   return { strength: 'format', what: 'has another format than its neighbours', detail, fix: sameFormatFix }
+}
+
+function isOddAmong(kind: Format['kind'], usual: Format['kind'] | undefined): boolean {
+  if (usual === 'JSON' || usual === 'framed') return kind !== usual
+  // JSON is text too, so only binary values are odd among text.
+  if (usual === 'text') return kind === 'binary data' || kind === 'framed'
+  // Nothing is odd among binary values, because they can look like any other format by chance.
+  return false
 }
 
 /**

@@ -1,9 +1,8 @@
 // One of the rules that explain why a group received a record twice, or never committed it. This one checks whether the consumer exited,
 // whether it crashed or closed in an orderly way, and whether it made a final commit.
-// A delivery is a Fetch response that contained the record. Its `fetcher` is the client and connection that received it, and its `member`
-// is that client's group membership, if any.
-// A `DeliveryPeriod` lasts from one delivery until the next, or until now. Its `resumeOffset` is the offset at which the group continued
-// after it, or will continue. Its `name` is what the explanation calls the consumer.
+// Example: a consumer receives offset 50 and is killed, while the group's committed offset is 40. The group resumes at 40, and receives the
+// record again. The rule returns the cause `crash`.
+// The rule examines a `DeliveryPeriod`: the time from a Fetch response with the record (a delivery) until the next one, or until now.
 import { formatCount } from '../../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import { type CommitSeries, findCommitPast, nonMemberId } from '../commit-series.ts'
@@ -27,14 +26,18 @@ interface Exit {
   readonly isCrash: boolean
 }
 
+/** Whether the group continued after the period, or will continue, with exactly this record. */
+const resumesAtRecord = ({ resumeOffset, record }: DeliveryPeriod): boolean => resumeOffset === record.offset
+
 export const explainExit: Rule = period => {
   const exit = findExit(period)
   if (exit === undefined) return undefined
-  const { name, resumeOffset, record, findings } = period
+  // `name` is what the explanation calls the consumer. `findings` are the problems that the diagnosis has found in its group.
+  const { name, findings } = period
   const { atMs } = exit
-  const resumesAtRecord = resumeOffset === record.offset
   const commitsOneTooLow = findings.some(it => it.id === 'commit-off-by-one')
-  if (resumesAtRecord && commitsOneTooLow)
+  // A consumer that commits one too low gets its last record again after any exit, so it does not matter whether this one was a crash.
+  if (resumesAtRecord(period) && commitsOneTooLow)
     return {
       cause: 'off-by-one',
       atMs,
@@ -57,6 +60,7 @@ function findExit(period: DeliveryPeriod): Exit | undefined {
 }
 
 function findExitByDisconnect(period: DeliveryPeriod): Exit | undefined {
+  // The `fetcher` is the client that received the record from the partition's leader. `member` is its group membership, if it has one.
   const { member, fetcher } = period.delivery
   const { closedMs } = fetcher.connection
   const isShareConsumer = fetcher.share !== null
@@ -71,24 +75,30 @@ function findExitByDisconnect(period: DeliveryPeriod): Exit | undefined {
 const describeCommit = ({ resumeOffset }: DeliveryPeriod): string =>
   resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
 
-/** A consumer that commits as it closes has probably only prefetched the record. One that does not may have processed it. */
+/** Tries the most specific explanation first. */
 function explainOrderlyExit(period: DeliveryPeriod, atMs: number): InterruptionExplanation {
-  const { name, resumeOffset, record } = period
-  const resumesAtRecord = resumeOffset === record.offset
+  const { name } = period
   const committedText = describeCommit(period)
   const hasFinalCommit = hasCommittedJustBefore(period, atMs)
-  if (resumesAtRecord && hasCommittedAllButLastRecord(period)) {
+  // A commit that is exactly one record short looks like an off-by-one error, although the diagnosis has not found one.
+  if (resumesAtRecord(period) && hasCommittedAllButLastRecord(period)) {
     const text = `${name} received no later record, ${committedText}, which is the record’s own, and stopped.`
     return { cause: hasFinalCommit ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
   }
-  if (hasFinalCommit)
-    return {
-      cause: resumesAtRecord ? 'first-prefetched' : 'prefetch',
-      atMs,
-      text: `${name} ${committedText} and stopped cleanly.`,
-    }
+  // If the final commit leaves the record out, the client library has probably only prefetched it. The first uncommitted record gets a
+  // cause of its own, because the application may also have failed on it.
+  if (hasFinalCommit) {
+    const cause = resumesAtRecord(period) ? 'first-prefetched' : 'prefetch'
+    return { cause, atMs, text: `${name} ${committedText} and stopped cleanly.` }
+  }
+  return explainExitWithoutCommit(period, atMs)
+}
+
+/** Without a final commit, the application may well have processed the record. */
+function explainExitWithoutCommit(period: DeliveryPeriod, atMs: number): InterruptionExplanation {
+  const { name, delivery } = period
   // Kafka Streams always commits unless it fails, so it is never described as a consumer that does not commit.
-  const isKafkaStreams = isStreamsThreadClient(period.delivery.fetcher.client.clientId)
+  const isKafkaStreams = isStreamsThreadClient(delivery.fetcher.client.clientId)
   if (!isKafkaStreams && !hasEverCommitted(period))
     return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
   return { cause: 'exit-without-commit', atMs, text: `${name} stopped without committing it.` }
@@ -100,10 +110,10 @@ const hasEverCommitted = ({ record, group, committedOffset }: DeliveryPeriod): b
 /** Whether the record was the last that the consumer received, and it then committed everything before the record. */
 function hasCommittedAllButLastRecord(period: DeliveryPeriod): boolean {
   const { record, delivery } = period
-  const hasCommittedEarlierRecords = listCommitTimesPast(listGroupCommits(period), record.offset - 1).some(atMs =>
-    isDuring(period, atMs),
-  )
-  return delivery.endOffset === record.offset + 1 && hasCommittedEarlierRecords
+  const previousOffset = record.offset - 1
+  const commitTimesMs = listCommitTimesPast(listGroupCommits(period), previousOffset)
+  const wasLastInResponse = delivery.endOffset === record.offset + 1
+  return wasLastInResponse && commitTimesMs.some(atMs => isDuring(period, atMs))
 }
 
 /** For each series (a run of commits by one client), returns when it first committed beyond the offset, if it did. */

@@ -1,11 +1,13 @@
 // Initializes and deletes a share group's state in its partitions. That state, such as the start offset, is stored by the share
 // coordinators (`shareStore`), while the group itself lives in one of the group coordinator's shards. This file connects the two.
+// A *change* is either an admin request, such as altering offsets or deleting the group, or a *catch-up*. A catch-up initializes newly
+// subscribed partitions, and finishes whatever failed earlier.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { CoordinatorPorts } from '../../ports.ts'
 import type { Ticket } from '../../runtime/machine.ts'
 import type { StoreAnswer } from '../../share-state/store.ts'
 import type { GroupShards } from '../machine.ts'
-import type { NamedPartition, ShareRefusal, StartOfPartition, StatePlan, StatePurpose } from './commands.ts'
+import type { NamedPartition, ShareRefusal, StartOfPartition, StateOutcome, StatePlan, StatePurpose } from './commands.ts'
 
 /** The number of changes that one group can have queued. Further ones get COORDINATOR_NOT_AVAILABLE. */
 const queueLengthMax = 100
@@ -43,26 +45,25 @@ export class StateWork {
     this.#ports = ports
   }
 
+  /** Queues a change behind the group's earlier ones, and resolves with its result. */
   change(groupId: string, purpose: StatePurpose): Promise<StateResult> {
     const queue = this.#queuesByGroup.get(groupId) ?? { last: Promise.resolve(), length: 0, hasCatchUp: false }
     if (queue.length >= queueLengthMax) return Promise.resolve({ error: 'COORDINATOR_NOT_AVAILABLE' })
     this.#queuesByGroup.set(groupId, queue)
     queue.length++
     if (purpose.kind === 'catch-up') queue.hasCatchUp = true
-    const result = queue.last.then(async () => {
+    const pendingResult = queue.last.then(async () => {
       if (purpose.kind === 'catch-up') queue.hasCatchUp = false
-      const outcome = await this.#run(groupId, purpose)
-      if (--queue.length === 0) this.#queuesByGroup.delete(groupId)
-      return outcome
+      const result = await this.#run(groupId, purpose)
+      queue.length--
+      if (queue.length === 0) this.#queuesByGroup.delete(groupId)
+      return result
     })
-    queue.last = result
-    return result
+    queue.last = pendingResult
+    return pendingResult
   }
 
-  /**
-   * Queues a catch-up: a change that initializes newly subscribed partitions, and finishes whatever failed earlier. One that is still
-   * waiting is enough, because it makes its plan only when it starts.
-   */
+  /** Queues a catch-up, unless one is already waiting. That one is enough, because it makes its plan only when it starts. */
   catchUp(groupId: string): void {
     if (this.#queuesByGroup.get(groupId)?.hasCatchUp !== true) void this.change(groupId, { kind: 'catch-up' })
   }
@@ -73,33 +74,25 @@ export class StateWork {
   }
 
   async #run(groupId: string, purpose: StatePurpose): Promise<StateResult> {
-    // `ask` sends a command to the group's shard, which addresses its reply to the ticket. The last argument converts a shard error.
+    // 1. The group records which partitions to initialize and to delete. `ask` sends a command to the group's shard, and resolves with the
+    // response to the command's ticket. Its last argument turns an error of the shard, such as NOT_COORDINATOR, into a response.
     const plan = await this.#shards.ask(
       groupId,
       (ticket: Ticket<StatePlan | ShareRefusal>) => ({ kind: 'share-plan', ticket, groupId, purpose }),
       toShareErrorResult,
     )
     if (plan.error !== 'NONE') return plan
+
+    // 2. The share coordinators carry out the plan. If it is empty, there is nothing to record afterwards.
     const answers = await this.#carryOut(groupId, plan)
     if (answers.size === 0) return { error: 'NONE', answers }
-    const hasFailed = (partition: NamedPartition) => answers.get(partition)?.error !== 'NONE'
-    const undeletedTopicIds = new Set(plan.toDelete.filter(hasFailed).map(({ topicId }) => topicId))
-    const incompleteTopicIds = new Set(plan.toInitialize.filter(hasFailed).map(({ topicId }) => topicId))
-    // Partitions without an explicit start offset succeed or fail together with their topic. Otherwise a retry would treat the rest of
-    // a new topic as partitions that were added later (SH-06).
-    const isInitialized = (start: StartOfPartition) =>
-      start.startOffset === undefined ? !incompleteTopicIds.has(start.topicId) : !hasFailed(start)
-    const outcome = {
-      initialized: plan.toInitialize.filter(isInitialized),
-      deletedTopicIds: [...new Set(plan.toDelete.map(({ topicId }) => topicId))].filter(
-        topicId => !undeletedTopicIds.has(topicId),
-      ),
-      hasFailures: [...answers.keys()].some(hasFailed),
-    }
+
+    // 3. The group records what has succeeded.
+    const outcome = summarizeOutcome(plan, answers)
     const error = await this.#shards.ask<KafkaErrorName>(
       groupId,
       ticket => ({ kind: 'share-done', ticket, groupId, outcome }),
-      refusal => refusal,
+      shardError => shardError,
     )
     return error === 'NONE' ? { error, answers } : { error }
   }
@@ -107,11 +100,31 @@ export class StateWork {
   async #carryOut(groupId: string, { stateEpoch, toInitialize, toDelete }: StatePlan): Promise<Map<NamedPartition, StoreAnswer>> {
     const { shareStore } = this.#ports
     const toStateKey = ({ topicId, partition }: NamedPartition) => ({ groupId, topicId, partition })
+    // With the start offset -1, the partition's leader chooses it.
     const initialize = (start: StartOfPartition) =>
       shareStore.initialize(toStateKey(start), { stateEpoch, startOffset: start.startOffset ?? -1 })
-    const deleted = await callForEach(toDelete, partition => shareStore.delete(toStateKey(partition)))
-    return new Map([...deleted, ...(await callForEach(toInitialize, initialize))])
+    const deleteResponses = await callForEach(toDelete, partition => shareStore.delete(toStateKey(partition)))
+    const initializeResponses = await callForEach(toInitialize, initialize)
+    return new Map([...deleteResponses, ...initializeResponses])
   }
+}
+
+/** Works out which parts of the plan have succeeded, from the share coordinators' response for each partition. */
+function summarizeOutcome(plan: StatePlan, responses: ReadonlyMap<NamedPartition, StoreAnswer>): StateOutcome {
+  const hasFailed = (partition: NamedPartition) => responses.get(partition)?.error !== 'NONE'
+
+  // A topic's state counts as deleted only if that of all its partitions is.
+  const topicIdsToDelete = new Set(plan.toDelete.map(({ topicId }) => topicId))
+  const undeletedTopicIds = new Set(plan.toDelete.filter(hasFailed).map(({ topicId }) => topicId))
+  const deletedTopicIds = [...topicIdsToDelete].filter(topicId => !undeletedTopicIds.has(topicId))
+
+  // Partitions without an explicit start offset succeed or fail together with their topic. Otherwise a retry would treat the rest of a new
+  // topic as partitions that were added later, which start at offset 0 regardless of `share.auto.offset.reset` (SH-06).
+  const incompleteTopicIds = new Set(plan.toInitialize.filter(hasFailed).map(({ topicId }) => topicId))
+  const initialized = plan.toInitialize.filter(partition =>
+    partition.startOffset === undefined ? !incompleteTopicIds.has(partition.topicId) : !hasFailed(partition),
+  )
+  return { initialized, deletedTopicIds, hasFailures: [...responses.keys()].some(hasFailed) }
 }
 
 /** Makes one call for each item, at most `callsMax` at a time, and returns the responses by item. */
