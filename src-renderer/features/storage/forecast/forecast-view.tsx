@@ -1,5 +1,6 @@
 // The Retention tab of a topic's Storage view. It shows a forecast under the topic's current settings. The user can type other settings to
 // see what would happen, which adds a second, *what-if* forecast. A *lane* draws the segments of a replica along a time axis.
+// A *pass* is one run of the log cleaner, and its result lists the records that it would remove.
 import { useState } from 'react'
 import type { ReplicaForecast, StorageForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { setConfigDraft } from '../../../common/configs/config-draft.ts'
@@ -18,7 +19,7 @@ import { MaintenanceOutcome } from './outcome.tsx'
 import { texts } from './texts.ts'
 import { TopicLanes } from './topic-lanes.tsx'
 import type { TypedSettings } from './what-if-settings.ts'
-import { useForecasts } from './use-forecasts.ts'
+import { type Forecasts, useForecasts } from './use-forecasts.ts'
 import { WhatIf } from './what-if.tsx'
 import { CompactionGauge } from './compaction-gauge.tsx'
 import { CompactionRemovals } from './compaction-removals.tsx'
@@ -43,9 +44,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
   const { state, now: currentForecast, tried: whatIfForecast, read: parsedSettings } = forecasts
   // The typed settings that are valid and differ from the current ones. Without any, `whatIfForecast` is null.
   const changedSettings = parsedSettings.set
-  // A pass is one run of the log cleaner, and its result lists the records that it would remove.
-  const currentPass = forecasts.pass.result
-  const shownPass = whatIfForecast === null ? currentPass : forecasts.triedPass.result
+  const shownPass = whatIfForecast === null ? forecasts.pass.result : forecasts.triedPass.result
   const onTaskDone = (task: FinishedTask) => {
     setFinishedTask(task)
     forecasts.reload()
@@ -55,14 +54,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
     setConfigDraft(connection, topic, changedSettings)
     openPage({ kind: 'topic', connection, topic, view: 'config' })
   }
-  const maintenanceControls = (
-    <span className={styles.actions}>
-      {!isLocal && <span className="muted">{texts.maintenance.onlyLocal}</span>}
-      {isLocal && currentForecast !== null && (
-        <MaintenanceButtons of={replica} forecast={currentForecast} pass={currentPass} onDone={onTaskDone} />
-      )}
-    </span>
-  )
+  const maintenanceControls = <Maintenance replica={replica} isLocal={isLocal} forecasts={forecasts} onDone={onTaskDone} />
   const typeSetting = (name: string, text: string) => setTypedSettings(before => ({ ...before, [name]: text }))
   return (
     <Loaded state={state} lines={6}>
@@ -109,6 +101,21 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
     </Loaded>
   )
 }
+
+interface MaintenanceProps {
+  readonly replica: Replica
+  readonly isLocal: boolean
+  readonly forecasts: Forecasts
+  readonly onDone: (task: FinishedTask) => void
+}
+
+/** The buttons that roll a segment, apply retention or compact now. Only the local cluster supports that. */
+const Maintenance = ({ replica, isLocal, forecasts: { now: forecast, pass }, onDone }: MaintenanceProps) => (
+  <span className={styles.actions}>
+    {!isLocal && <span className="muted">{texts.maintenance.onlyLocal}</span>}
+    {isLocal && forecast !== null && <MaintenanceButtons of={replica} forecast={forecast} pass={pass.result} onDone={onDone} />}
+  </span>
+)
 
 interface StepsListProps {
   readonly forecast: ReplicaForecast
