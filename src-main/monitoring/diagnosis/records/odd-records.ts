@@ -195,13 +195,13 @@ function checkFormat({ kind }: Format, usual: Format['kind'] | undefined): Oddit
   const isTopicUnstructured = usual === 'text' || usual === 'binary data'
   if (kind === 'malformed JSON' && !isTopicUnstructured)
     return { strength: 'format', what: 'is malformed JSON', detail: '', fix: sameFormatFix }
-  if (!isOddAmong(kind, usual)) return undefined
+  if (usual === undefined || !isOddAmong(kind, usual)) return undefined
   const describeKind = (it: Format['kind']) => (it === 'framed' ? "in a schema registry's wire format" : it)
   const detail = `: its value is ${describeKind(kind)}, and theirs are ${describeKind(usual)}`
   return { strength: 'format', what: 'has another format than its neighbours', detail, fix: sameFormatFix }
 }
 
-function isOddAmong(kind: Format['kind'], usual: Format['kind'] | undefined): boolean {
+function isOddAmong(kind: Format['kind'], usual: Format['kind']): boolean {
   if (usual === 'JSON' || usual === 'framed') return kind !== usual
   // JSON is text too, so only binary values are odd among text.
   if (usual === 'text') return kind === 'binary data' || kind === 'framed'
