@@ -187,7 +187,7 @@ test.describe('security checklist', () => {
       file => file.text.match(/open(External|Path)\(.*?\)/g) ?? [],
     )
     expect(calls.toSorted()).toEqual([
-      'openExternal(issue)',
+      'openExternal(issueUrl)',
       'openExternal(linkInManual)',
       'openExternal(releasePage)',
       'openPath(path)',
