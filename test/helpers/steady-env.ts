@@ -28,6 +28,9 @@ export function steadyEnv(logger: Logger = { write: () => undefined }): Env {
   }
 }
 
+/** Waits on the clock of `steadyEnv`. During a stall, a plain `setTimeout` would end before as much time has passed for the brokers. */
+export const steadyPause = (delayMs: number): Promise<void> => new Promise(resolve => after(delayMs, resolve))
+
 const realMs = () => process.uptime() * 1_000
 
 function processorMs(): number {

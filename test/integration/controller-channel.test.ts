@@ -5,11 +5,10 @@ import { errorCode } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { allocateProducerIds } from '../../broker-core/kafka/protocol/messages/67-allocate-producer-ids.ts'
 import { handler } from '../../broker-core/broker/server/handler.ts'
 import { openNode, plainConnector } from '../helpers/controller-node.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { steadyEnv, steadyPause } from '../helpers/steady-env.ts'
 
 const env = steadyEnv()
 const request = { brokerId: 1, brokerEpoch: 1 }
-const pause = (ms: number) => new Promise(resolve => setTimeout(resolve, ms))
 
 /** A controller node that responds with the result of `answer`. */
 async function startNode(
@@ -53,7 +52,7 @@ describe('the channel to the controller', () => {
 
   it('sends one request to a slow controller', async () => {
     const node = await startNode(async () => {
-      await pause(700)
+      await steadyPause(700)
       return 'NONE'
     })
     const answer = await channelTo([node], () => 1).send(allocateProducerIds, request)
@@ -110,7 +109,7 @@ describe('the channel to the controller', () => {
     let leader = 1
     const nodes = await Promise.all([startNode(() => new Promise(() => {})), startNode(async () => 'NONE')])
     const answer = channelTo(nodes, () => leader).send(allocateProducerIds, request)
-    await pause(100)
+    await steadyPause(100)
     leader = 2
     expect((await answer).errorCode).toBe(0)
   })

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { setTimeout as pause } from 'node:timers/promises'
+import { steadyEnv, steadyPause } from '../steady-env.ts'
 import { Member } from './member.ts'
 import { Stage } from './stage.ts'
 import type { Scenario, Step } from './table.ts'
@@ -27,6 +27,7 @@ export interface Playing {
 }
 
 const patienceMs = 10_000
+const { clock } = steadyEnv()
 
 /** The result of each step. */
 export async function play(scenario: Pick<Scenario, 'steps'>, playing: Playing): Promise<Map<Step, string>> {
@@ -76,7 +77,7 @@ class Player {
       'delete-topic': () => stage.deleteTopic(),
       'alter-offset': () => stage.alterOffset(number),
       lag: () => this.#settled(step, () => stage.lag().catch(failureText)),
-      pause: () => pause(number),
+      pause: () => steadyPause(number),
     }
     return await (actions[first] ?? unknownStep)()
   }
@@ -112,10 +113,11 @@ class Player {
   /** Waits for work that a broker does after it has responded. */
   async #settled(step: Step, ask: () => Promise<string>): Promise<string> {
     const expected = this.#playing.expected(step)
-    if (expected === '') return await pause(this.#playing.idleMs).then(ask)
-    const deadlineMs = performance.now() + patienceMs
+    if (expected === '') return await steadyPause(this.#playing.idleMs).then(ask)
+    const deadlineMs = clock.monotonicMs() + patienceMs
     let answer = await ask()
-    while (answer !== expected && !answer.includes('got') && performance.now() < deadlineMs) answer = await pause(10).then(ask)
+    while (answer !== expected && !answer.includes('got') && clock.monotonicMs() < deadlineMs)
+      answer = await steadyPause(10).then(ask)
     return answer
   }
 }
