@@ -81,3 +81,6 @@ export function readQuoted(cursor: QueryCursor, at: number): { readonly text: st
   const text = source.slice(1, -1).replaceAll(escapeSequence, sequence => parseString(`"${sequence}"`) ?? sequence)
   return { text, end: at + source.length }
 }
+
+/** Puts the asterisks of an item back: ['a', 'b'] becomes `a*b`. */
+export const toItemText = (item: Pieces): string => item.join('*')
