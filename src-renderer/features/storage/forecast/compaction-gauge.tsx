@@ -15,17 +15,17 @@ const parts = ['clean', 'dirty', 'waiting'] as const
 
 interface CompactionGaugeProps {
   /** The forecast under the topic's current settings. */
-  readonly now: ReplicaForecast
+  readonly current: ReplicaForecast
   /** The forecast under the what-if settings that the user has typed, which gets a second bar. Null without what-if settings. */
-  readonly tried: ReplicaForecast | null
+  readonly whatIf: ReplicaForecast | null
 }
 
 /** Renders nothing unless one of the forecasts has compaction. */
-export function CompactionGauge({ now, tried }: CompactionGaugeProps) {
-  const isCompacted = now.compaction !== null || (tried !== null && tried.compaction !== null)
+export function CompactionGauge({ current, whatIf }: CompactionGaugeProps) {
+  const isCompacted = current.compaction !== null || (whatIf !== null && whatIf.compaction !== null)
   if (!isCompacted) return null
   return (
-    <section className={styles.lanes} data-compares={tried !== null} aria-label={words.title}>
+    <section className={styles.lanes} data-compares={whatIf !== null} aria-label={words.title}>
       {/* The grid has a name and a bar in each row. The legend has no name. */}
       <div />
       <div className={styles.gaugeLegend}>
@@ -40,12 +40,12 @@ export function CompactionGauge({ now, tried }: CompactionGaugeProps) {
           {words.limit}
         </span>
       </div>
-      <div className={styles.laneName}>{tried !== null && texts.lanes.now}</div>
-      <GaugeBar forecast={now} />
-      {tried !== null && (
+      <div className={styles.laneName}>{whatIf !== null && texts.lanes.now}</div>
+      <GaugeBar forecast={current} />
+      {whatIf !== null && (
         <>
           <div className={styles.laneName}>{texts.lanes.tried}</div>
-          <GaugeBar forecast={tried} />
+          <GaugeBar forecast={whatIf} />
         </>
       )}
     </section>

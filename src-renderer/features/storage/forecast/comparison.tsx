@@ -16,12 +16,12 @@ const words = texts.comparison
 /** Compares what the next retention check and a compaction pass would remove under the current and the what-if settings. */
 export function ForecastComparison({ forecasts }: { readonly forecasts: Forecasts }) {
   // `counting` has the state and the controls of the exact count. It is null for a small log, which is always read in full.
-  const { now: currentForecast, pass: currentPass, tried: whatIfForecast, triedPass: whatIfPass, counting } = forecasts
+  const { currentForecast, currentPass, whatIfForecast, whatIfPass, counting } = forecasts
   if (currentForecast === null) return null
   const currentColumn = toColumn(currentForecast, currentPass)
   const whatIfColumn = whatIfForecast === null ? undefined : toColumn(whatIfForecast, whatIfPass)
   const columns = whatIfColumn === undefined ? [currentColumn] : [currentColumn, whatIfColumn]
-  const failure = forecasts.failure ?? currentPass.failure ?? whatIfPass.failure
+  const failure = forecasts.whatIfFailure ?? currentPass.failure ?? whatIfPass.failure
   return (
     <div>
       <table className={styles.comparison} aria-label={words.title}>

@@ -41,10 +41,10 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
   const isLocal = useConnection(connection)?.kind === 'local'
   const readOnlyReason = useReadOnlyReason(connection)
   const forecasts = useForecasts(replica, typedSettings)
-  const { state, now: currentForecast, tried: whatIfForecast, read: parsedSettings } = forecasts
+  const { state, currentForecast, whatIfForecast, parsedSettings } = forecasts
   // The typed settings that are valid and differ from the current ones. Without any, `whatIfForecast` is null.
-  const changedSettings = parsedSettings.set
-  const shownPass = whatIfForecast === null ? forecasts.pass.result : forecasts.triedPass.result
+  const changedSettings = parsedSettings.changed
+  const shownPass = whatIfForecast === null ? forecasts.currentPass.result : forecasts.whatIfPass.result
   const onTaskDone = (task: FinishedTask) => {
     setFinishedTask(task)
     forecasts.reload()
@@ -66,9 +66,9 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
               partitionCount={partitionCount}
               asOfMs={asOfMs}
               current={currentForecast.settings}
-              set={changedSettings}
+              whatIf={changedSettings}
               // The lanes are reloaded after each finished task.
-              changed={finishedTask}
+              lastTask={finishedTask}
               // The user can drag the retention limit, which is the same as typing it.
               onLimit={text => typeSetting('retention.ms', text)}
             />
@@ -83,7 +83,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
                   <ForecastComparison forecasts={forecasts} />
                   <WhatIf
                     typed={typedSettings}
-                    read={parsedSettings}
+                    parsed={parsedSettings}
                     readOnly={readOnlyReason}
                     onType={typeSetting}
                     current={currentForecast.settings}
@@ -91,8 +91,8 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
                     onReview={reviewInSettings}
                   />
                 </div>
-                <CompactionGauge now={currentForecast} tried={whatIfForecast} />
-                <Lanes now={currentForecast} tried={whatIfForecast} asOfMs={asOfMs} />
+                <CompactionGauge current={currentForecast} whatIf={whatIfForecast} />
+                <Lanes current={currentForecast} whatIf={whatIfForecast} asOfMs={asOfMs} />
               </Section>
             </Shelf>
           </section>
@@ -110,10 +110,12 @@ interface MaintenanceProps {
 }
 
 /** The buttons that roll a segment, apply retention or compact now. Only the local cluster supports that. */
-const Maintenance = ({ replica, isLocal, forecasts: { now: forecast, pass }, onDone }: MaintenanceProps) => (
+const Maintenance = ({ replica, isLocal, forecasts: { currentForecast, currentPass }, onDone }: MaintenanceProps) => (
   <span className={styles.actions}>
     {!isLocal && <span className="muted">{texts.maintenance.onlyLocal}</span>}
-    {isLocal && forecast !== null && <MaintenanceButtons of={replica} forecast={forecast} pass={pass.result} onDone={onDone} />}
+    {isLocal && currentForecast !== null && (
+      <MaintenanceButtons target={replica} forecast={currentForecast} pass={currentPass.result} onDone={onDone} />
+    )}
   </span>
 )
 

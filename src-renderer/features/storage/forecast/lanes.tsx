@@ -21,9 +21,9 @@ const ticksMax = 8
 
 export interface LanesProps {
   /** The retention forecast with the topic's current settings. */
-  readonly now: ReplicaForecast
+  readonly current: ReplicaForecast
   /** The forecast with the what-if settings that the user is trying out, if any. */
-  readonly tried: ReplicaForecast | null
+  readonly whatIf: ReplicaForecast | null
   readonly asOfMs: number
 }
 
@@ -31,7 +31,7 @@ export interface LanesProps {
  * Shows when retention will delete a partition's segments. A lane is a row of segments on a time axis, each ending at its deletion
  * time. What-if settings get a second lane on the same scale.
  */
-export function Lanes({ now: current, tried: whatIf, asOfMs }: LanesProps) {
+export function Lanes({ current, whatIf, asOfMs }: LanesProps) {
   const [boxRef, widthPx] = useWidth()
   const forecasts = whatIf === null ? [current] : [current, whatIf]
   // Without any deletion, the lanes would only repeat the segments.

@@ -26,7 +26,7 @@ export interface FinishedTask {
 
 export interface MaintenanceButtonsProps {
   /** The partition that the buttons act on. */
-  readonly of: { readonly connection: string; readonly topic: string; readonly partition: number }
+  readonly target: { readonly connection: string; readonly topic: string; readonly partition: number }
   readonly forecast: ReplicaForecast
   /** What a compaction pass would remove. It is 'none' if there is nothing to compact, and undefined until the whole log has been read. */
   readonly pass: PassResult
@@ -34,7 +34,7 @@ export interface MaintenanceButtonsProps {
 }
 
 /** Buttons that roll, apply retention or compact on all of a partition's replicas. Those that delete records ask for confirmation. */
-export function MaintenanceButtons({ of: target, forecast, pass, onDone }: MaintenanceButtonsProps) {
+export function MaintenanceButtons({ target, forecast, pass, onDone }: MaintenanceButtonsProps) {
   const [confirming, setConfirming] = useState<'retention' | 'compaction' | null>(null)
   // `deletion` is what retention would delete now.
   const { deletion, segments } = forecast

@@ -38,16 +38,16 @@ interface TopicLanesProps {
   /** The topic's current settings. */
   readonly current: readonly ForecastSetting[]
   /** The what-if settings. */
-  readonly set: Settings
+  readonly whatIf: Settings
   /** The result of the last manual roll, retention or compaction, or null. Everything is reloaded when it changes. */
-  readonly changed: unknown
+  readonly lastTask: unknown
   /** Called with a new `retention.ms` when the user drags the limit. */
   readonly onLimit: (text: string) => void
 }
 
 /** Shows each partition's segments by record time. Dragging the retention limit shows which would be deleted. */
 export function TopicLanes(props: TopicLanesProps) {
-  const { replica, partitionCount, asOfMs, current, set: whatIf, changed: lastTask, onLimit } = props
+  const { replica, partitionCount, asOfMs, current, whatIf, lastTask, onLimit } = props
   const { connection, topic } = replica
   // While the user is still changing the settings, the previous ones stay in use.
   const whatIfUnlessChanging = useDebounced(whatIf, debounceMs) ?? undefined

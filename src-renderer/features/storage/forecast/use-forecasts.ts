@@ -1,5 +1,5 @@
-// Loads the forecasts of what retention and compaction will remove from a replica. There are two: `now` for the topic's current settings,
-// and `tried` for the what-if settings that the user has entered. Each is loaded in two steps:
+// Loads the forecasts of what retention and compaction will remove from a replica. There are two: one for the topic's current settings,
+// and one for the what-if settings that the user has entered. Each is loaded in two steps:
 // 1. The forecast itself is quick. For compaction, it only has an "outlook": the range and size of the dirty (not yet compacted) records.
 // 2. What the next compaction (a "pass") would remove is known only after reading the log. A small log is read completely. For a large
 //    one, a part is read for an estimate, until the user requests an exact count.
@@ -42,62 +42,66 @@ const isLargeLog = (outlook: CompactionOutlook | null): boolean =>
 /** Loads the forecasts for the current and the what-if settings. The previous forecast stays while the next is computed. */
 export function useForecasts(replica: Replica, typed: TypedSettings) {
   const definitions = useCall('topics.configDefinitions', { connection: replica.connection }).data ?? []
-  const nowCall = useCall('storage.forecast', replica, { refreshMs })
-  const now = nowCall.data?.now ?? null
-  // `whatIf.set` has the entered values that are valid and differ from the current settings.
-  const whatIf = parseWhatIfSettings(typed, now?.settings ?? [], definitions)
-  const { tried, triedSettings, triedCall } = useTriedForecast(replica, whatIf.set)
-  const { pass, triedPass, counting } = useBothPasses(replica, now, tried, triedSettings)
+  const currentCall = useCall('storage.forecast', replica, { refreshMs })
+  const currentForecast = currentCall.data?.now ?? null
+  const parsedSettings = parseWhatIfSettings(typed, currentForecast?.settings ?? [], definitions)
+  const { whatIfForecast, settledSettings, whatIfCall } = useWhatIfForecast(replica, parsedSettings.changed)
+  const { currentPass, whatIfPass, counting } = useBothPasses(replica, currentForecast, whatIfForecast, settledSettings)
   return {
-    state: nowCall,
-    read: whatIf,
-    now,
-    tried,
-    pass,
-    failure: triedCall.failure,
-    triedPass,
+    state: currentCall,
+    parsedSettings,
+    currentForecast,
+    currentPass,
+    whatIfForecast,
+    whatIfPass,
+    whatIfFailure: whatIfCall.failure,
     /** Reading a large log to its end takes minutes, so the user has to request it. Null for a small log. */
     counting,
     reload() {
-      void nowCall.reload()
-      void triedCall.reload()
+      void currentCall.reload()
+      void whatIfCall.reload()
     },
   }
 }
 
 type Settings = Readonly<Record<string, string>>
 
-/** Loads the forecast for the what-if settings. `triedSettings` is null if there are none, and while the user is still typing. */
-function useTriedForecast(replica: Replica, whatIfSettings: Settings) {
+/** Loads the forecast for the what-if settings. `settledSettings` is null if there are none, and while the user is still typing. */
+function useWhatIfForecast(replica: Replica, whatIfSettings: Settings) {
   const isTrying = Object.keys(whatIfSettings).length > 0
-  const triedSettings = useDebounced(isTrying ? whatIfSettings : null, debounceMs)
-  const request = triedSettings === null ? null : { ...replica, set: triedSettings }
-  const triedCall = useCall('storage.forecast', request, { refreshMs })
-  const lastTried = useLastDefined(triedCall.data?.tried ?? undefined) ?? null
-  return { tried: isTrying ? lastTried : null, triedSettings, triedCall }
+  const settledSettings = useDebounced(isTrying ? whatIfSettings : null, debounceMs)
+  const request = settledSettings === null ? null : { ...replica, set: settledSettings }
+  const whatIfCall = useCall('storage.forecast', request, { refreshMs })
+  const lastForecast = useLastDefined(whatIfCall.data?.tried ?? undefined) ?? null
+  return { whatIfForecast: isTrying ? lastForecast : null, settledSettings, whatIfCall }
 }
 
 /** Null while the forecast is not loaded. */
 type ForecastWithOutlook = { readonly compaction: CompactionOutlook | null } | null
 
 /** Reads the log to find out what the next compaction would remove, with the current settings and with the what-if ones. */
-function useBothPasses(replica: Replica, now: ForecastWithOutlook, tried: ForecastWithOutlook, triedSettings: Settings | null) {
-  const nowOutlook = now?.compaction ?? null
-  const triedOutlook = tried?.compaction ?? null
-  const firstDirtyOffsets = `${nowOutlook?.firstDirtyOffset ?? ''} ${triedOutlook?.firstDirtyOffset ?? ''}`
+function useBothPasses(
+  replica: Replica,
+  current: ForecastWithOutlook,
+  whatIf: ForecastWithOutlook,
+  whatIfSettings: Settings | null,
+) {
+  const currentOutlook = current?.compaction ?? null
+  const whatIfOutlook = whatIf?.compaction ?? null
+  const firstDirtyOffsets = `${currentOutlook?.firstDirtyOffset ?? ''} ${whatIfOutlook?.firstDirtyOffset ?? ''}`
   const { isCounting, isPaused, start, cancel } = useCounting(firstDirtyOffsets)
-  const isLarge = isLargeLog(nowOutlook) || isLargeLog(triedOutlook)
+  const isLarge = isLargeLog(currentOutlook) || isLargeLog(whatIfOutlook)
   const request = { ...replica, readBytesMax: isLarge && !isCounting ? autoReadBytesMax : null }
-  const pass = useCompactionPass(nowOutlook, now === null ? null : request, isPaused)
+  const currentPass = useCompactionPass(currentOutlook, current === null ? null : request, isPaused)
 
   // If the what-if settings don't affect what a pass removes, the log is read only once, for both forecasts.
-  const affectsPass = Object.keys(triedSettings ?? {}).some(name => passSettingNames.includes(name))
-  const canSharePass = nowOutlook !== null && !affectsPass
-  const triedRequest = triedSettings === null || canSharePass ? null : { ...request, set: triedSettings }
-  const separateTriedPass = useCompactionPass(triedOutlook, triedRequest, isPaused)
+  const affectsPass = Object.keys(whatIfSettings ?? {}).some(name => passSettingNames.includes(name))
+  const canSharePass = currentOutlook !== null && !affectsPass
+  const whatIfRequest = whatIfSettings === null || canSharePass ? null : { ...request, set: whatIfSettings }
+  const separateWhatIfPass = useCompactionPass(whatIfOutlook, whatIfRequest, isPaused)
   // If the what-if settings turn compaction off, there is no outlook, and the separate pass has the result `none`.
-  const triedPass = canSharePass && triedOutlook !== null ? pass : separateTriedPass
-  return { pass, triedPass, counting: isLarge ? { isCounting, start, cancel } : null }
+  const whatIfPass = canSharePass && whatIfOutlook !== null ? currentPass : separateWhatIfPass
+  return { currentPass, whatIfPass, counting: isLarge ? { isCounting, start, cancel } : null }
 }
 
 /**

@@ -11,7 +11,7 @@ export type TypedSettings = Readonly<Record<string, string>>
 
 export interface ParsedSettings {
   /** The values that differ from the current ones, in Kafka's format. */
-  readonly set: Readonly<Record<string, string>>
+  readonly changed: Readonly<Record<string, string>>
   /** An error message for each invalid value, by config name. */
   readonly problems: Readonly<Record<string, string>>
 }
@@ -22,7 +22,7 @@ export function parseWhatIfSettings(
   currentSettings: readonly ForecastSetting[],
   definitions: readonly ConfigDefinition[],
 ): ParsedSettings {
-  const set: Record<string, string> = {}
+  const changed: Record<string, string> = {}
   const problems: Record<string, string> = {}
   for (const [name, text] of Object.entries(typedSettings)) {
     const currentValue = currentSettings.find(it => it.name === name)?.value
@@ -37,9 +37,9 @@ export function parseWhatIfSettings(
     const definition = definitions.find(it => it.name === name)
     const problem = definition === undefined ? undefined : configError(definition, parsed.value)
     if (problem !== undefined) problems[name] = problem
-    else if (!isSameValue(parsed.value, currentValue)) set[name] = parsed.value
+    else if (!isSameValue(parsed.value, currentValue)) changed[name] = parsed.value
   }
-  return { set, problems }
+  return { changed, problems }
 }
 
 /** Compares numerically, because Kafka reports `0.5` where a user may type `0.50`. */

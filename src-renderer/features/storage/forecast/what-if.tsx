@@ -18,8 +18,8 @@ export interface WhatIfProps {
   readonly current: readonly ForecastSetting[]
   /** The text that the user has typed, by config name. */
   readonly typed: TypedSettings
-  /** The result of parsing `typed`: `set` has the values that differ from the current ones, and `problems` the errors. */
-  readonly read: ParsedSettings
+  /** The result of parsing `typed`: the values that differ from the current ones, and the errors. */
+  readonly parsed: ParsedSettings
   /** Why the settings cannot be applied, if so. They can still be tried out. */
   readonly readOnly: string | undefined
   readonly onType: (name: string, text: string) => void
@@ -28,7 +28,7 @@ export interface WhatIfProps {
 }
 
 /** A form for trying out a topic's configs in its storage forecast. Nothing changes until they are reviewed and applied. */
-export function WhatIf({ current, typed, read: parsed, readOnly, onType, onClear, onReview }: WhatIfProps) {
+export function WhatIf({ current, typed, parsed, readOnly, onType, onClear, onReview }: WhatIfProps) {
   const findCurrentValue = (name: string) => current.find(it => it.name === name)?.value ?? null
   const policy = typed['cleanup.policy'] ?? findCurrentValue('cleanup.policy') ?? 'delete'
   const fieldNames = [
@@ -36,7 +36,7 @@ export function WhatIf({ current, typed, read: parsed, readOnly, onType, onClear
     ...segmentNames,
     ...(policy.includes('compact') ? compactionNames : []),
   ]
-  const changedCount = Object.keys(parsed.set).length
+  const changedCount = Object.keys(parsed.changed).length
   const policyOptions = [...new Set([...policies, findCurrentValue('cleanup.policy') ?? 'delete'])].filter(it => it !== '')
   return (
     <form
@@ -91,7 +91,7 @@ interface SettingFieldProps {
 }
 
 function SettingField({ name, text, parsed, onType }: SettingFieldProps) {
-  const isChanged = parsed.set[name] !== undefined
+  const isChanged = parsed.changed[name] !== undefined
   return (
     <>
       <span className={isChanged ? `mono ${styles.triedName}` : 'mono'} aria-hidden>

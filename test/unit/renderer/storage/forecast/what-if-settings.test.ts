@@ -87,11 +87,11 @@ describe('what-if settings', () => {
       'segment.bytes': '1 MiB',
     }
     expect(parseWhatIfSettings(typed, current, rules as never)).toEqual({
-      set: { 'segment.bytes': '1048576' },
+      changed: { 'segment.bytes': '1048576' },
       problems: { 'segment.ms': expect.any(String) },
     })
     // The displayed form of 25 hours and 1 minute omits the minute.
-    expect(parseWhatIfSettings({ 'delete.retention.ms': '1 day 1 hour' }, current, []).set).toEqual({})
+    expect(parseWhatIfSettings({ 'delete.retention.ms': '1 day 1 hour' }, current, []).changed).toEqual({})
     expect(parseWhatIfSettings({ 'min.cleanable.dirty.ratio': '150%' }, current, rules as never).problems).toEqual({
       'min.cleanable.dirty.ratio': 'Enter at most 1.',
     })
