@@ -214,9 +214,9 @@ export class Stage {
     void (async () => {
       while (!sampler.stopped.aborted) {
         await pause(env, lookEveryMs)
-        const findings = toFindings(await groups.all(this.#traffic()), nowMs())
+        const findings = toFindings(await groups.runRound(this.#traffic()), nowMs())
         const isListed = sampler.now.value.groups.some(it => it.group === group)
-        this.diagnosis = isListed ? await groups.of(group, () => Promise.resolve()) : null
+        this.diagnosis = isListed ? await groups.diagnose(group, () => Promise.resolve()) : null
         this.raised.push(...findings.filter(({ key }) => !this.findings.some(it => it.key === key)).map(it => it.id))
         this.findings = findings
       }

@@ -74,7 +74,7 @@ export function startWorkbench(apps: Applications, cluster: SimCluster, traffic:
     for (;;) {
       await pause(env, 1_000)
       const activity = cluster.ids.flatMap(id => cluster.running(id)?.broker?.traffic.activity('recent') ?? [])
-      await findings.all(mergeActivity(activity, nowMs()))
+      await findings.runRound(mergeActivity(activity, nowMs()))
     }
   }
   apps.spawn(diagnose())
@@ -89,7 +89,7 @@ export function startWorkbench(apps: Applications, cluster: SimCluster, traffic:
       traffic: seesRequests ? { source: 'requests', history: (...query) => traffic.history(...query) } : undefined,
       scan: (request, stop) =>
         streamEmitted(stop, (emit, runSignal) => scan({ client, decoding, request, signal: runSignal, emit })),
-      diagnose: group => findings.of(group, () => Promise.resolve()),
+      diagnose: group => findings.diagnose(group, () => Promise.resolve()),
     })
     return buildRecordHistory(evidence)
   }

@@ -113,11 +113,11 @@ export class ConnectionFindings {
   async ofGroup(group: string): Promise<GroupDiagnosis | null> {
     // Groups are only checked as part of an evaluation, so `GroupFindings` needs a way to start one.
     const ensureEvaluation = (isForced: boolean) => this.#recentEvaluation.get({ maxAgeMs: isForced ? 0 : openGroupFreshMs })
-    return await this.#groupFindings.of(group, ensureEvaluation)
+    return await this.#groupFindings.diagnose(group, ensureEvaluation)
   }
 
   lastOfGroup(group: string): GroupDiagnosis | undefined {
-    return this.#groupFindings.last(group)
+    return this.#groupFindings.findCachedDiagnosis(group)
   }
 
   /** False if the group may have findings that nobody has looked for yet. */
@@ -162,7 +162,7 @@ export class ConnectionFindings {
     // Without a start time, the collector returns only the recent activity of the share groups.
     const sinceMs = scope === 'all' ? activity?.sinceMs : undefined
     const shareGroups = hasShareGroups ? await this.#shareGroupCollector?.now(sinceMs) : undefined
-    const groupDrafts = await this.#groupFindings.all(activity, shareGroups, clientDrafts)
+    const groupDrafts = await this.#groupFindings.runRound(activity, shareGroups, clientDrafts)
     return await this.#explainStuck(scope, groupDrafts)
   }
 

@@ -76,7 +76,7 @@ export class GroupFindings {
   }
 
   /** Runs one round, and returns the drafts of all groups. The arguments are what the caller knows about the clients of the cluster. */
-  async all(
+  async runRound(
     activity: ClientActivity | undefined,
     shareGroups: ReadonlyMap<string, ShareGroupActivity> = new Map(),
     clientDrafts: readonly Draft[] = [],
@@ -199,10 +199,10 @@ export class GroupFindings {
 
   /**
    * Diagnoses the group whose page is open. Returns null if the cluster does not list it.
-   * That needs a recent round, and only the caller has the arguments for `all`. So the caller passes `ensureRound`, which runs a round.
+   * That needs a recent round, and only the caller has the arguments for `runRound`. So the caller passes `ensureRound`, which calls it.
    * Unless `isForced` is true, it may do nothing if the last round is recent.
    */
-  async of(name: string, ensureRound: (isForced: boolean) => Promise<unknown>): Promise<GroupDiagnosis | null> {
+  async diagnose(name: string, ensureRound: (isForced: boolean) => Promise<unknown>): Promise<GroupDiagnosis | null> {
     const { sampler } = this.#sources
     // In a large cluster, the last sample of a group may be minutes old when its page opens.
     const needsFreshSample = this.#isLargeCluster && !sampler.onScreen.groups.isOpen(name)
@@ -228,7 +228,7 @@ export class GroupFindings {
   }
 
   /** Returns the group's cached diagnosis. Undefined if it was not a suspect in the last round, or if that round is too old. */
-  last(name: string): GroupDiagnosis | undefined {
+  findCachedDiagnosis(name: string): GroupDiagnosis | undefined {
     const ageMs = this.#sources.sampler.now.value.asOfMs - (this.#examiner?.asOfMs ?? 0)
     return ageMs < lastDiagnosisMaxAgeMs ? this.#lastResults.get(name)?.diagnosis : undefined
   }
