@@ -10,7 +10,8 @@ import {
   batchRecordCount,
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
-import type { CompactionOutput, Pause, Removal } from '../../../broker-core/broker/storage/compaction/compaction-run.ts'
+import type { RemovalReason } from '../../../broker-core/broker/storage/compaction/batch-cleaner.ts'
+import type { CompactionOutput, Pause } from '../../../broker-core/broker/storage/compaction/compaction-run.ts'
 import type { Segment } from '../../../broker-core/broker/storage/segments/segment.ts'
 import { hexOf } from '../../base/hex.ts'
 import type { CompactionForecast, GroupLoss, RemovedRecord, RemovedRecords } from '../../contract/views/forecast.ts'
@@ -34,7 +35,7 @@ interface CountOptions {
 }
 
 /** Why a record other than a transaction marker is removed. */
-type DataRemoval = Exclude<Removal, 'marker'>
+type DataRemoval = Exclude<RemovalReason, 'marker'>
 
 const counterByReason: Readonly<Record<DataRemoval, keyof RemovedRecords>> = {
   replaced: 'replaced',
@@ -86,7 +87,7 @@ export class CompactionCount implements CompactionOutput {
   }
 
   /** `removal` is undefined if the record is kept. `newestOffset` is the newest offset of its key, or -1 if the key was not mapped. */
-  onRecordChecked(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void {
+  onRecordChecked(record: RecordCursor, batch: Uint8Array, removal: RemovalReason | undefined, newestOffset: number): void {
     if (batchIsControl(batch, 0)) return
     const offset = batchBaseOffset(batch, 0) + record.offsetDelta
     if (offset < this.#options.logStartOffset) return

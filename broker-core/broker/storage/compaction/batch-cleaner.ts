@@ -22,7 +22,7 @@ import type { CleanedTransactions } from './cleaned-transactions.ts'
 import type { OffsetMap } from './offset-map.ts'
 
 /** Why a record is removed. `replaced`: its key has a newer record. `marker`: it ends a transaction of which no data is left. */
-type RemovalReason = 'replaced' | 'tombstone' | 'aborted' | 'without-key' | 'marker'
+export type RemovalReason = 'replaced' | 'tombstone' | 'aborted' | 'without-key' | 'marker'
 
 interface BatchCleanerOptions {
   readonly log: { readonly config: LogConfig; readonly highWatermark: number; readonly producerStates: ProducerStates }

@@ -13,7 +13,7 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentList } from '../segments/segment-list.ts'
 import { type AbortedTransaction, abortedOverlapping } from '../segments/transaction-index.ts'
-import { BatchCleaner } from './batch-cleaner.ts'
+import { BatchCleaner, type RemovalReason } from './batch-cleaner.ts'
 import { type Cleanable, groupSegments } from './cleanable.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
 import { KeyMapper } from './key-mapper.ts'
@@ -50,9 +50,6 @@ interface CompactionLimits {
   readonly mapBytesMax: number
 }
 
-/** Why a record is removed. `marker`: it ends a transaction of which no data is left. */
-export type Removal = 'replaced' | 'tombstone' | 'aborted' | 'without-key' | 'marker'
-
 /** Receives the records that compaction keeps. For each new segment, the calls are `begin`, any number of appends, and `finish`. */
 export interface CompactionOutput {
   /** True once the log has changed during the run, for example by a truncation. The run then ends without a result. */
@@ -70,7 +67,7 @@ export interface CompactionOutput {
    * For forecasts: called for every record, before `append`. `removal` is undefined if the record is kept. `newestOffset` is the
    * newest offset of the record's key, or -1 if that is unknown.
    */
-  onRecordChecked?(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void
+  onRecordChecked?(record: RecordCursor, batch: Uint8Array, removal: RemovalReason | undefined, newestOffset: number): void
 }
 
 const writeBufferBytes = 1024 * 1024
