@@ -49,33 +49,68 @@ export function balanceReplicas(
       replicas.push(chosen)
     }
   }
-  balanceCounts(assignments, partitions, replicaCounts)
+  balanceCounts({ partitions, assignments, replicaCounts, racks })
   balanceLeaders(assignments)
   return assignments
 }
 
-/** Moves single replicas from the fullest to the emptiest broker until the counts are even. Changes `assignments` and `replicaCounts`. */
-function balanceCounts(
-  assignments: readonly number[][],
-  partitions: readonly PartitionReplicas[],
-  replicaCounts: Map<number, number>,
-): void {
+/** A plan in progress. Its `assignments` and `replicaCounts` are changed in place. */
+interface Plan {
+  /** The current replicas, in the same order as `assignments`. */
+  readonly partitions: readonly PartitionReplicas[]
+  readonly assignments: readonly number[][]
+  readonly replicaCounts: Map<number, number>
+  readonly racks: ReadonlyMap<number, string | null>
+}
+
+interface BrokerPair {
+  readonly from: number
+  readonly to: number
+}
+
+/** Moves single replicas from fuller to emptier brokers, until the counts are as even as the racks allow. */
+function balanceCounts(plan: Plan): void {
+  // Searching all partitions again and again for the same pair would be slow in a large cluster.
+  const exhaustedPairs = new Set<string>()
+  const toKey = ({ from, to }: BrokerPair) => `${from} ${to}`
   for (;;) {
-    const byCount = [...replicaCounts].sort((a, b) => b[1] - a[1])
-    const [fullest, most] = byCount[0] ?? [0, 0]
-    const [emptiest, least] = byCount.at(-1) ?? [0, 0]
-    if (most - least <= 1) return
-    const candidates = assignments.flatMap((replicas, index) =>
-      replicas.includes(fullest) && !replicas.includes(emptiest) ? [index] : [],
-    )
-    // Prefer a replica that the plan has newly put on the fullest broker, because its data has to be copied anyway.
-    const index = candidates.find(at => !partitions[at]?.replicas.includes(fullest)) ?? candidates[0]
-    if (index === undefined) return
-    const replicas = assignments[index] as number[]
-    replicas[replicas.indexOf(fullest)] = emptiest
-    replicaCounts.set(fullest, most - 1)
-    replicaCounts.set(emptiest, least + 1)
+    const pair = findUnevenPair(plan.replicaCounts, candidate => !exhaustedPairs.has(toKey(candidate)))
+    if (pair === undefined) return
+    const hasMoved = moveOneReplica(plan, pair)
+    if (!hasMoved) exhaustedPairs.add(toKey(pair))
   }
+}
+
+/** Returns two brokers whose counts differ by more than 1, trying the fullest and the emptiest first. */
+function findUnevenPair(
+  replicaCounts: ReadonlyMap<number, number>,
+  isEligible: (pair: BrokerPair) => boolean,
+): BrokerPair | undefined {
+  const fullestFirst = [...replicaCounts].sort((a, b) => b[1] - a[1])
+  const emptiestFirst = fullestFirst.toReversed()
+  for (const [from, fromCount] of fullestFirst) {
+    for (const [to, toCount] of emptiestFirst) {
+      if (fromCount - toCount > 1 && isEligible({ from, to })) return { from, to }
+    }
+  }
+  return undefined
+}
+
+/** Returns false if no partition can move a replica between these brokers without being left on fewer racks. */
+function moveOneReplica({ assignments, partitions, racks, replicaCounts }: Plan, { from, to }: BrokerPair): boolean {
+  // A broker without a rack never shares one.
+  const countRacks = (replicas: readonly number[]) => new Set(replicas.map(brokerId => racks.get(brokerId) ?? brokerId)).size
+  const keepsRacks = (replicas: readonly number[]) =>
+    countRacks(replicas.with(replicas.indexOf(from), to)) >= countRacks(replicas)
+  const canMove = (replicas: readonly number[]) => replicas.includes(from) && !replicas.includes(to) && keepsRacks(replicas)
+  // Prefer a replica that the plan has newly put on the fuller broker, because its data has to be copied anyway.
+  const isNewlyAssigned = (index: number) => !partitions[index]?.replicas.includes(from)
+  const replicas = assignments.find((it, index) => isNewlyAssigned(index) && canMove(it)) ?? assignments.find(canMove)
+  if (replicas === undefined) return false
+  replicas[replicas.indexOf(from)] = to
+  replicaCounts.set(from, (replicaCounts.get(from) ?? 0) - 1)
+  replicaCounts.set(to, (replicaCounts.get(to) ?? 0) + 1)
+  return true
 }
 
 /** Returns the broker for one more replica of a partition: the one with the fewest replicas, on an unused rack if possible. */

@@ -40,6 +40,24 @@ describe('an even layout', () => {
     for (const layout of after) expect(new Set(layout.map(id => (id - 1) % 3)).size).toBe(3)
   })
 
+  it('keeps the replicas on different racks, even if the racks differ in size', () => {
+    const brokerRacks = fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 3, maxLength: 7 })
+    fc.assert(
+      fc.property(brokerRacks, fc.integer({ min: 1, max: 20 }), fc.integer({ min: 2, max: 3 }), (racks, count, factor) => {
+        const unevenBrokers = racks.map((rack, brokerId) => ({ brokerId, rack }))
+        const after = balanceReplicas(partitions(Array.from({ length: count }, () => [])), unevenBrokers, factor)
+        const rackCounts = after.map(layout => new Set(layout.map(id => racks[id])).size)
+        expect(rackCounts).toEqual(after.map(() => Math.min(factor, new Set(racks).size)))
+      }),
+    )
+  })
+
+  it('evens out the larger rack, while the only broker of the other rack keeps a replica of every partition', () => {
+    const before = Array.from({ length: 6 }, () => [1, 2])
+    const after = balanceReplicas(partitions(before), brokers(3, 2), null)
+    expect(Object.fromEntries(countsOf(after))).toEqual({ 1: 3, 2: 6, 3: 3 })
+  })
+
   it('rejects more replicas than brokers', () => {
     expect(() => balanceReplicas(partitions([[1]]), brokers(2), 3)).toThrow('3 replicas need 3 brokers, but there are only 2')
   })
