@@ -5,7 +5,12 @@ import { ensureBuild, ensureDependencies, fail, projectFolder } from '../../src-
 import { findChromium } from '../setup/requirements.mjs'
 
 const say = text => process.stderr.write(`${text}\n`)
+/** macOS and Windows have no `fc-list`, and come with these fonts. */
+const lacksFont = pattern => spawnSync('fc-list', [pattern], { encoding: 'utf8' }).stdout === ''
+
 if (spawnSync('pngquant', ['--version']).error) fail('Install pngquant first: it makes the pictures a third of their size.')
+if (lacksFont(':lang=ja') || lacksFont(':lang=und-zsye'))
+  fail('Install fonts for Japanese and emoji first, such as fonts-noto-cjk and fonts-noto-color-emoji: the sample shop uses both.')
 ensureDependencies(say)
 ensureBuild(say)
 const chromium = findChromium(say)
