@@ -10,7 +10,9 @@ const lacksFont = pattern => spawnSync('fc-list', [pattern], { encoding: 'utf8' 
 
 if (spawnSync('pngquant', ['--version']).error) fail('Install pngquant first: it makes the pictures a third of their size.')
 if (lacksFont(':lang=ja') || lacksFont(':lang=und-zsye'))
-  fail('Install fonts for Japanese and emoji first, such as fonts-noto-cjk and fonts-noto-color-emoji: the sample shop uses both.')
+  fail(
+    'Install fonts for Japanese and emoji first, such as fonts-noto-cjk and fonts-noto-color-emoji: the sample shop uses both.',
+  )
 ensureDependencies(say)
 ensureBuild(say)
 const chromium = findChromium(say)
