@@ -58,6 +58,28 @@ describe('an even layout', () => {
     expect(Object.fromEntries(countsOf(after))).toEqual({ 1: 3, 2: 6, 3: 3 })
   })
 
+  it('does not count brokers without a rack as one rack', () => {
+    const mixedBrokers = [null, null, 'a', 'a'].map((rack, index) => ({ brokerId: index + 1, rack }))
+    const before = Array.from({ length: 2 }, () => [1, 2, 3])
+    const after = balanceReplicas(partitions(before), mixedBrokers, null)
+    for (const layout of after) expect(layout.filter(id => id >= 3)).toHaveLength(1)
+  })
+
+  it('evens out the counts with replicas that have to be copied anyway', () => {
+    const before = [
+      [6, 5, 3],
+      [3, 5, 6],
+      [6, 3, 2],
+      [6, 1, 5],
+      [1, 6, 4],
+      [6, 3, 1],
+    ]
+    const after = balanceReplicas(partitions(before), brokers(6), null)
+    const moved = after.flatMap((layout, index) => layout.filter(id => !before[index]?.includes(id)))
+    // Each broker's share is 3. Broker 6 has three replicas too many, and broker 3 has one.
+    expect(moved).toHaveLength(4)
+  })
+
   it('rejects more replicas than brokers', () => {
     expect(() => balanceReplicas(partitions([[1]]), brokers(2), 3)).toThrow('3 replicas need 3 brokers, but there are only 2')
   })

@@ -40,6 +40,11 @@ describe('a pasted login', () => {
     expect((await paste(text)).problems.join()).toContain(`the login may be incomplete: check the ${part}`)
   })
 
+  it('is not confused with the user of a container', async () => {
+    const read = await paste('docker run --user 1000 edenhill/kcat -b b:1 -L')
+    expect(read.problems).toEqual([])
+  })
+
   it("does not stop a command with a name that Kafka's tools ignore", async () => {
     const read = await readConnection('bootstrap.servers=b:1\nsasl.passwd=s3cret', noFiles, undefined, true)
     expect(read).toMatchObject({ problems: [], warnings: [expect.stringMatching(/^sasl\.passwd \(line 2\) was not understood/)] })

@@ -96,4 +96,9 @@ describe('what-if settings', () => {
       'min.cleanable.dirty.ratio': 'Enter at most 1.',
     })
   })
+
+  it('are unchanged if Kafka reports the same number in another notation', () => {
+    const current = [{ name: 'min.cleanable.dirty.ratio', value: '1.0', source: 'topic' as const }]
+    expect(parseWhatIfSettings({ 'min.cleanable.dirty.ratio': '1' }, current, [])).toEqual({ changed: {}, problems: {} })
+  })
 })
