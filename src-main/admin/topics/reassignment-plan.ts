@@ -10,12 +10,27 @@ export interface BrokerForPlan {
   readonly rack: string | null
 }
 
+/** The rack of each broker in the plan. A broker without a rack never shares one, so its id stands in. */
+type RacksByBroker = ReadonlyMap<number, string | number>
+
+/** A plan in progress. Its `assignments` and `replicaCounts` are changed in place. */
+interface Plan {
+  /** The current replicas, in the same order as `assignments`. */
+  readonly partitions: readonly PartitionReplicas[]
+  readonly assignments: readonly number[][]
+  readonly replicaCounts: Map<number, number>
+  readonly racks: RacksByBroker
+}
+
+interface BrokerPair {
+  readonly from: number
+  readonly to: number
+}
+
 /**
- * Returns a new replica list for each partition. It distributes the replicas evenly, and moves few of them.
- * A replica stays on its broker as long as that broker has no more than
- * its share. The others go to the brokers with the fewest replicas, if possible on racks that the partition does not use yet.
- * Then the preferred leaders are evened out by reordering the replicas. Throws RangeError if there are fewer brokers than
- * replicas. A `replicationFactor` of null keeps that of each partition.
+ * Returns a new replica list for each partition. Each partition is spread over as many racks as possible. Within that limit, the brokers
+ * get equal numbers of replicas, and few replicas move. Then the preferred leaders are evened out by reordering the replicas.
+ * Throws RangeError if there are fewer brokers than replicas. A `replicationFactor` of null keeps that of each partition.
  */
 export function balanceReplicas(
   partitions: readonly PartitionReplicas[],
@@ -27,25 +42,22 @@ export function balanceReplicas(
   const highestFactor = factors.reduce((highest, factor) => Math.max(highest, factor), 0)
   if (highestFactor > brokers.length)
     throw new RangeError(`${highestFactor} replicas need ${highestFactor} brokers, but there are only ${brokers.length}`)
-  const replicasPerBrokerMax = Math.ceil(factors.reduce((sum, factor) => sum + factor, 0) / brokers.length)
-  const racks = new Map(brokers.map(broker => [broker.brokerId, broker.rack]))
-  // Keep each replica whose broker is part of the plan and still has room.
-  const assignments = partitions.map((partition, index) => {
-    const kept: number[] = []
-    for (const brokerId of partition.replicas) {
-      const count = replicaCounts.get(brokerId)
-      const brokerHasRoom = count !== undefined && count < replicasPerBrokerMax
-      if (!brokerHasRoom || kept.length >= (factors[index] as number)) continue
-      replicaCounts.set(brokerId, count + 1)
-      kept.push(brokerId)
-    }
+  const racks: RacksByBroker = new Map(brokers.map(({ brokerId, rack }) => [brokerId, rack ?? brokerId]))
+  const evenShare = Math.ceil(factors.reduce((sum, factor) => sum + factor, 0) / brokers.length)
+  // The brokers of a small rack may have to hold more than an even share. With racks, only `balanceCounts` relieves a broker.
+  const replicasPerBrokerMax = brokers.some(({ rack }) => rack !== null) ? Number.POSITIVE_INFINITY : evenShare
+  const hasRoom = (brokerId: number) => racks.has(brokerId) && (replicaCounts.get(brokerId) ?? 0) < replicasPerBrokerMax
+  const countReplica = (brokerId: number) => replicaCounts.set(brokerId, (replicaCounts.get(brokerId) ?? 0) + 1)
+  const assignments = partitions.map(({ replicas }, index) => {
+    const kept = selectKeptReplicas(replicas.filter(hasRoom), factors[index] as number, racks)
+    for (const brokerId of kept) countReplica(brokerId)
     return kept
   })
   // Fill each list up to its replication factor.
   for (const [index, replicas] of assignments.entries()) {
     while (replicas.length < (factors[index] as number)) {
       const chosen = chooseNextBroker(replicas, replicaCounts, racks)
-      replicaCounts.set(chosen, (replicaCounts.get(chosen) ?? 0) + 1)
+      countReplica(chosen)
       replicas.push(chosen)
     }
   }
@@ -54,31 +66,35 @@ export function balanceReplicas(
   return assignments
 }
 
-/** A plan in progress. Its `assignments` and `replicaCounts` are changed in place. */
-interface Plan {
-  /** The current replicas, in the same order as `assignments`. */
-  readonly partitions: readonly PartitionReplicas[]
-  readonly assignments: readonly number[][]
-  readonly replicaCounts: Map<number, number>
-  readonly racks: ReadonlyMap<number, string | null>
-}
+const countRacks = (replicas: readonly number[], racks: RacksByBroker): number =>
+  new Set(replicas.map(brokerId => racks.get(brokerId))).size
 
-interface BrokerPair {
-  readonly from: number
-  readonly to: number
+/** Returns the replicas that can stay where they are. Two share a rack only if there are fewer racks than replicas. */
+function selectKeptReplicas(replicas: readonly number[], factor: number, racks: RacksByBroker): number[] {
+  const repeatedRacksMax = Math.max(0, factor - new Set(racks.values()).size)
+  const kept: number[] = []
+  for (const brokerId of replicas) {
+    const withBroker = [...kept, brokerId]
+    const repeatedRacks = withBroker.length - countRacks(withBroker, racks)
+    if (withBroker.length <= factor && repeatedRacks <= repeatedRacksMax) kept.push(brokerId)
+  }
+  return kept
 }
 
 /** Moves single replicas from fuller to emptier brokers, until the counts are as even as the racks allow. */
 function balanceCounts(plan: Plan): void {
-  // Searching all partitions again and again for the same pair would be slow in a large cluster.
+  // Searching all partitions again and again for the same pair would be slow in a large cluster, so a pass gives up on each pair once.
   const exhaustedPairs = new Set<string>()
   const toKey = ({ from, to }: BrokerPair) => `${from} ${to}`
-  for (;;) {
-    const pair = findUnevenPair(plan.replicaCounts, candidate => !exhaustedPairs.has(toKey(candidate)))
-    if (pair === undefined) return
+  const findPair = () => findUnevenPair(plan.replicaCounts, pair => !exhaustedPairs.has(toKey(pair)))
+  let moveCount = 0
+  for (let pair = findPair(); pair !== undefined; pair = findPair()) {
     const hasMoved = moveOneReplica(plan, pair)
-    if (!hasMoved) exhaustedPairs.add(toKey(pair))
+    if (hasMoved) moveCount++
+    else exhaustedPairs.add(toKey(pair))
   }
+  // Later moves may have made one possible for an exhausted pair.
+  if (moveCount > 0) balanceCounts(plan)
 }
 
 /** Returns two brokers whose counts differ by more than 1, trying the fullest and the emptiest first. */
@@ -98,10 +114,8 @@ function findUnevenPair(
 
 /** Returns false if no partition can move a replica between these brokers without being left on fewer racks. */
 function moveOneReplica({ assignments, partitions, racks, replicaCounts }: Plan, { from, to }: BrokerPair): boolean {
-  // A broker without a rack never shares one.
-  const countRacks = (replicas: readonly number[]) => new Set(replicas.map(brokerId => racks.get(brokerId) ?? brokerId)).size
   const keepsRacks = (replicas: readonly number[]) =>
-    countRacks(replicas.with(replicas.indexOf(from), to)) >= countRacks(replicas)
+    countRacks(replicas.with(replicas.indexOf(from), to), racks) >= countRacks(replicas, racks)
   const canMove = (replicas: readonly number[]) => replicas.includes(from) && !replicas.includes(to) && keepsRacks(replicas)
   // Prefer a replica that the plan has newly put on the fuller broker, because its data has to be copied anyway.
   const isNewlyAssigned = (index: number) => !partitions[index]?.replicas.includes(from)
@@ -114,16 +128,12 @@ function moveOneReplica({ assignments, partitions, racks, replicaCounts }: Plan,
 }
 
 /** Returns the broker for one more replica of a partition: the one with the fewest replicas, on an unused rack if possible. */
-function chooseNextBroker(
-  replicas: readonly number[],
-  replicaCounts: ReadonlyMap<number, number>,
-  racks: ReadonlyMap<number, string | null>,
-): number {
-  const usedRacks = new Set(replicas.map(brokerId => racks.get(brokerId)).filter(rack => rack !== null))
-  const brokers = [...replicaCounts].map(([brokerId, count]) => ({ brokerId, count, rack: racks.get(brokerId) ?? null }))
+function chooseNextBroker(replicas: readonly number[], replicaCounts: ReadonlyMap<number, number>, racks: RacksByBroker): number {
+  const usedRacks = new Set(replicas.map(brokerId => racks.get(brokerId)))
+  const brokers = [...replicaCounts].map(([brokerId, count]) => ({ brokerId, count }))
   const candidates = brokers.filter(({ brokerId }) => !replicas.includes(brokerId))
-  // An unused rack matters more than even counts. A broker without a rack never shares one.
-  const onUnusedRack = candidates.filter(({ rack }) => rack === null || !usedRacks.has(rack))
+  // An unused rack matters more than even counts.
+  const onUnusedRack = candidates.filter(({ brokerId }) => !usedRacks.has(racks.get(brokerId)))
   const preferred = onUnusedRack.length > 0 ? onUnusedRack : candidates
   return preferred.reduce((emptiest, candidate) => (candidate.count < emptiest.count ? candidate : emptiest)).brokerId
 }

@@ -40,16 +40,26 @@ describe('an even layout', () => {
     for (const layout of after) expect(new Set(layout.map(id => (id - 1) % 3)).size).toBe(3)
   })
 
-  it('keeps the replicas on different racks, even if the racks differ in size', () => {
-    const brokerRacks = fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 3, maxLength: 7 })
+  it('spreads any layout over the racks, and moves nothing when it is balanced again', () => {
+    const brokerRacks = fc.array(fc.constantFrom('a', 'b', 'c', null), { minLength: 3, maxLength: 7 })
+    const layouts = fc.array(fc.uniqueArray(fc.integer({ min: 0, max: 7 }), { maxLength: 4 }), { minLength: 1, maxLength: 20 })
+    const toSets = (replicaLists: readonly number[][]) => replicaLists.map(replicas => new Set(replicas))
     fc.assert(
-      fc.property(brokerRacks, fc.integer({ min: 1, max: 20 }), fc.integer({ min: 2, max: 3 }), (racks, count, factor) => {
+      fc.property(brokerRacks, layouts, fc.integer({ min: 1, max: 3 }), (racks, before, factor) => {
         const unevenBrokers = racks.map((rack, brokerId) => ({ brokerId, rack }))
-        const after = balanceReplicas(partitions(Array.from({ length: count }, () => [])), unevenBrokers, factor)
-        const rackCounts = after.map(layout => new Set(layout.map(id => racks[id])).size)
-        expect(rackCounts).toEqual(after.map(() => Math.min(factor, new Set(racks).size)))
+        const countRacks = (ids: Iterable<number>) => new Set([...ids].map(id => racks[id] ?? id)).size
+        const after = balanceReplicas(partitions(before), unevenBrokers, factor)
+        expect(after.map(countRacks)).toEqual(after.map(() => Math.min(factor, countRacks(racks.keys()))))
+        expect(toSets(balanceReplicas(partitions(after), unevenBrokers, null))).toEqual(toSets(after))
       }),
     )
+  })
+
+  it('moves nothing in a balanced layout whose smaller rack holds more than its share', () => {
+    const unevenBrokers = [...'aabbbbb'].map((rack, brokerId) => ({ brokerId, rack }))
+    const balanced = balanceReplicas(partitions(Array.from({ length: 7 }, () => [])), unevenBrokers, 3)
+    const again = balanceReplicas(partitions(balanced), unevenBrokers, null)
+    expect(again.map(replicas => new Set(replicas))).toEqual(balanced.map(replicas => new Set(replicas)))
   })
 
   it('evens out the larger rack, while the only broker of the other rack keeps a replica of every partition', () => {
