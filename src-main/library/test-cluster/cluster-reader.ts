@@ -1,3 +1,4 @@
+import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
 import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
@@ -17,10 +18,6 @@ export interface TopicPartitions {
   readonly name: string
   readonly topicId: string
   readonly partitions: readonly { readonly partition: number }[]
-}
-
-export interface PartitionOffset extends TopicPartition {
-  readonly offset: number
 }
 
 export type LogEnd = PartitionOffset & Pick<OffsetAnswer, 'error'>

@@ -14,7 +14,7 @@ import { getKeyState } from './key-changes.ts'
 import { noKeyId } from './key-table.ts'
 import { toKeyRecord } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'
-import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../reading/topic-reader.ts'
+import { comparePositionsInTopic, type PositionInTopic, TopicReader } from '../reading/topic-reader.ts'
 
 /** Enough records for a few screens, so that scrolling back and sorting rarely fetch them again. */
 const cachedRecordsMax = 1_000
@@ -50,7 +50,7 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
       await Promise.all([decoding.prepare(records.values()), decoding.loadUsualFormats()])
       const includesBatchMetadata = false
       const columns = rowColumns({ fields, batchFacts: includesBatchMetadata }, decoding)
-      const findRecord = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(toPositionId(at)))
+      const findRecord = (at: PositionInTopic | undefined) => (at === undefined ? undefined : records.get(toPositionId(at)))
       return ids.map((id, index) => {
         const { now, before } = positions[index]!
         return buildKeyRow(id, { now: findRecord(now), before: findRecord(before) }, { keys, decoding, columns })
@@ -59,7 +59,7 @@ export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSou
   }
 }
 
-function findPositions({ table, changes }: TopicKeys, id: number): KeyVersions<PartitionOffset> {
+function findPositions({ table, changes }: TopicKeys, id: number): KeyVersions<PositionInTopic> {
   const partition = table.partitions[id]!
   const state = getKeyState(table, changes, id)
   const earlierOffset = state === 'changed' || state === 'removed' ? changes?.offsets[id] : undefined
@@ -101,7 +101,7 @@ function buildKeyRow(
 /** Returns a function that gets the records at some positions, keyed by `toPositionId`. It fetches only those that are not cached. */
 function createCachedReader(reader: TopicReader, signal: AbortSignal) {
   const cachedRecords = new Map<string, LogRecord>()
-  return async (positions: readonly PartitionOffset[]): Promise<ReadonlyMap<string, LogRecord>> => {
+  return async (positions: readonly PositionInTopic[]): Promise<ReadonlyMap<string, LogRecord>> => {
     const missing = positions.filter(it => !cachedRecords.has(toPositionId(it)))
     const fetched = await fetchRecords(reader, missing, signal)
     const records = new Map([...cachedRecords, ...fetched])
@@ -126,21 +126,21 @@ const concurrentReads = 16
 /** The size limit of each fetch. It can be small, because brokers always return the first batch in full. */
 const readBytes = 65_536
 
-const toPositionId = ({ partition, offset }: PartitionOffset): string => `${partition} ${offset}`
+const toPositionId = ({ partition, offset }: PositionInTopic): string => `${partition} ${offset}`
 
 /** Fetches individual records from across a topic, keyed by `toPositionId`. Deleted records are absent from the result. */
 async function fetchRecords(
   reader: TopicReader,
-  positions: readonly PartitionOffset[],
+  positions: readonly PositionInTopic[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, LogRecord>> {
   const recordsByPosition = new Map<string, LogRecord>()
-  async function readSlice(slice: readonly PartitionOffset[]): Promise<void> {
+  async function readSlice(slice: readonly PositionInTopic[]): Promise<void> {
     for await (const [position, record] of reader.recordsAt(slice, { bytesMax: readBytes, signal }))
       if (record !== undefined) recordsByPosition.set(toPositionId(position), record)
   }
   // Sorted first, so that records of the same batch end up in the same slice and share a fetch.
-  const sorted = positions.toSorted(comparePartitionOffsets)
+  const sorted = positions.toSorted(comparePositionsInTopic)
   const sliceSize = Math.ceil(sorted.length / concurrentReads)
   const slices = Array.from({ length: concurrentReads }, (_, index) => sorted.slice(index * sliceSize, (index + 1) * sliceSize))
   await Promise.all(slices.map(readSlice))

@@ -38,7 +38,7 @@ type FollowOptions = Pick<TailOptions, 'connectionName' | 'signal' | 'newPartiti
   readonly positions: readonly { readonly partition: number; readonly offset: number; readonly startsAtEnd: boolean }[]
 }
 
-export interface PartitionOffset {
+export interface PositionInTopic {
   readonly partition: number
   readonly offset: number
 }
@@ -52,7 +52,7 @@ interface LookupOptions extends FetchLimits {
   readonly stopsAtLogEnd?: boolean
 }
 
-export const comparePartitionOffsets = (a: PartitionOffset, b: PartitionOffset): number =>
+export const comparePositionsInTopic = (a: PositionInTopic, b: PositionInTopic): number =>
   a.partition - b.partition || a.offset - b.offset
 
 /** Create one reader for each result, such as a page, a scan or a live view, because it collects the gaps of that result. */
@@ -191,11 +191,11 @@ export class TopicReader implements PartitionSource {
    * Pairs each position with the record at exactly that offset, or with undefined if there is none. Yields them in order of partition and
    * offset. Nearby positions share a fetch.
    */
-  recordsAt<Position extends PartitionOffset>(
+  recordsAt<Position extends PositionInTopic>(
     positions: readonly Position[],
     { atOnce = recordsAtOnceMax, stopsAtLogEnd = false, ...limits }: LookupOptions,
   ): AsyncGenerator<readonly [Position, LogRecord | undefined]> {
-    return matchRecordsToPositions(positions.toSorted(comparePartitionOffsets), {
+    return matchRecordsToPositions(positions.toSorted(comparePositionsInTopic), {
       readBatches: (partition, offset) => this.readBatches(partition, offset, limits),
       compression: this.#client.env.compression,
       atOnce,

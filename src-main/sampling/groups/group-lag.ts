@@ -2,12 +2,13 @@
 // Example: in 10 s, the committed offsets advance by 800 and the end offsets by 1,000 → 80 committed and 100 appended per second, so the
 // lag grows by 20 per second. `lag` counts records, and `lagMs` (the time lag) is the age of the oldest unconsumed record.
 // The samples come from the sampler, which polls the cluster. In a large cluster, it cannot poll all groups at once, so they take turns.
+import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import { type Lag, knownRecords, secondsToCatchUp, sumLags, unknownLag } from '../../contract/lag.ts'
 import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
 import { LiveHistory } from '../live-history.ts'
 import { closeSamplesMs } from '../offset-history.ts'
-import { type OffsetJump, type OffsetReset, type PartitionOffset, ResetDetector } from './offset-resets.ts'
+import { type OffsetJump, type OffsetReset, ResetDetector } from './offset-resets.ts'
 import { computePartitionLag, findUncommitted, type PartitionLogs } from './compute-lag.ts'
 import { GroupRateMeter } from './group-rates.ts'
 import { type PartitionLag, PartitionLags, summarizePastEnd, sumGroupLag } from './partition-lag.ts'

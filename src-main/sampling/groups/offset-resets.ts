@@ -2,8 +2,9 @@
 // A jump is such a change in one partition. A reset sums up the jumps of one sample, except those caused by deletion.
 // Example: orders-0 goes from 900 to 100, and orders-1 from 500 to 520. That is one jump with the cause 'rewind', and a reset
 // with `back: 800`. The move to 520 is consumption, unless Brokerbench ("the app") announced with `expect` that it would set that offset.
+import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import { toPartitionKey, type Committed } from '../polling/probe.ts'
+import { toPartitionKey } from '../polling/probe.ts'
 
 /** Committed offsets that changed between two samples for a reason other than consumption. */
 export interface OffsetReset {
@@ -40,7 +41,6 @@ export interface OffsetJump extends TopicPartition {
 /** How many jumps from earlier samples are remembered. */
 const jumpsMax = 200
 
-export type PartitionOffset = Pick<Committed, 'topic' | 'partition' | 'offset'>
 /** `removed` counts the records after the offset that were deleted before the group consumed them. */
 type SampledOffset = PartitionOffset & { readonly removed?: number }
 type SampleTimes = Pick<OffsetJump, 'fromMs' | 'toMs'>

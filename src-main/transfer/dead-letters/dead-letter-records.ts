@@ -6,7 +6,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
 import type { FetchedOrDamagedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../../records/reading/topic-reader.ts'
+import { comparePositionsInTopic, type PositionInTopic, TopicReader } from '../../records/reading/topic-reader.ts'
 import { isDataRecord, recordsOfBatch } from '../../records/reading/batch-records.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { type RecordSelection, type ResolvedSelection, resolveSelection } from '../../records/search/record-selection.ts'
@@ -64,7 +64,7 @@ export const createChunkHandler =
   }
 
 /** Pairs each position with its record, or with undefined if that is gone, aborted or damaged. */
-export async function* findRecords<P extends PartitionOffset>(
+export async function* findRecords<P extends PositionInTopic>(
   { client, topic, signal }: DeadLetterReader,
   positions: readonly P[],
 ): AsyncGenerator<readonly [P, LogRecord | undefined]> {
@@ -77,7 +77,7 @@ export async function* findRecords<P extends PartitionOffset>(
     const isUsable = record !== undefined && isDataRecord(record) && record.transaction !== 'aborted'
     yield [position, isUsable ? record : undefined]
   }
-  for (const position of inMissingPartitions.sort(comparePartitionOffsets)) yield [position, undefined]
+  for (const position of inMissingPartitions.sort(comparePositionsInTopic)) yield [position, undefined]
 }
 
 /** A record with its parsed error headers. */

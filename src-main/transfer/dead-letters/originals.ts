@@ -2,7 +2,7 @@
 // That offset may hold another record by now, for example if the topic was recreated, so each candidate is verified.
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import type { PartitionOffset } from '../../records/reading/topic-reader.ts'
+import type { PositionInTopic } from '../../records/reading/topic-reader.ts'
 import { type DeadLetterReader, type DeadLetterRecord, findRecords, isSystemTopic } from './dead-letter-records.ts'
 import type { DeadLetter } from './error-headers.ts'
 
@@ -30,7 +30,7 @@ export async function* withOriginals<T extends DeadLetterRecord>(
     return
   }
 
-  const positions: (PartitionOffset & { readonly deadLetter: T })[] = []
+  const positions: (PositionInTopic & { readonly deadLetter: T })[] = []
   for (const deadLetter of deadLetters) {
     const { partition, offset } = deadLetter.origin
     if (partition === null || offset === null) yield { deadLetter, original: undefined }
