@@ -9,7 +9,7 @@
 // (sequences of three bytes) do. Only the values that pass this test are searched for.
 import { escape as escapeQuery } from 'node:querystring'
 import { percentSign, plusSign } from './ascii.ts'
-import type { MaskingOutcome } from './outcomes.ts'
+import type { MaskingOutcome } from './reports/outcomes.ts'
 import type { LeafType } from './pseudonyms/domain.ts'
 import type { FieldNode } from './survey/field-node.ts'
 import { Trigrams } from './survey/trigrams.ts'

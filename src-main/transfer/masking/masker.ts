@@ -6,15 +6,15 @@
 //   fields, and the others are masked. A name is *reviewed* if a rule mentions it or the user has confirmed it.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
-import { Domains } from './domains.ts'
+import { Domains } from './domains/domains.ts'
 import { createPartitionFilters } from './key-partitioning.ts'
 import { Pseudonyms } from './pseudonyms/pseudonyms.ts'
-import { withoutUnreviewedNames, type MaskSummary } from './shared-summary.ts'
+import { withoutUnreviewedNames, type MaskSummary } from './reports/shared-summary.ts'
 import { describeKeys } from './survey/describe-keys.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
-import { listSurveyWarnings } from './survey-warnings.ts'
+import { listSurveyWarnings } from './reports/survey-warnings.ts'
 import { TopicMasker } from './topic-masker.ts'
-import type { MaskingTreatment } from './topic-report.ts'
+import type { MaskingTreatment } from './reports/topic-report.ts'
 
 export interface MaskerOptions {
   readonly masking: Masking

@@ -6,11 +6,11 @@
 // its name is `email`, or its values look like email addresses.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { MaskPreview, MaskProposal, SampledField } from '../../contract/views/masking.ts'
-import { areUsuallyEqual } from './field-joins.ts'
+import { areUsuallyEqual } from './domains/field-joins.ts'
 import { createMasker, scanNewest, surveyTopic, type MaskSource, type TopicScan } from './open-masker.ts'
 import { sampleTopic, type ChosenTopic } from './sample-topic.ts'
 import type { FieldNode } from './survey/field-node.ts'
-import { listNames } from './survey/list-names.ts'
+import { listNames } from './survey/names/list-names.ts'
 import { choosePseudonymKind, findPrivacySignInName } from './survey/private-fields.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
 import type { TopicMasker } from './topic-masker.ts'

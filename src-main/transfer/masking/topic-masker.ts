@@ -13,12 +13,12 @@
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { findCopies, type MaskedValue } from './copies.ts'
-import type { Domains } from './domains.ts'
+import type { Domains } from './domains/domains.ts'
 import type { Splices } from './formats/splices.ts'
 import type { KeyHash } from './key-partitioning.ts'
 import { canKeepUnchecked, mayRevealUndecodedPart, mustMaskEnumOrBoolean, mustMaskValue } from './mask-or-keep.ts'
-import { MaskingCounter } from './masking-counter.ts'
-import { hasOnlyPunctuation, type MaskingOutcome } from './outcomes.ts'
+import { MaskingCounter } from './reports/masking-counter.ts'
+import { hasOnlyPunctuation, type MaskingOutcome } from './reports/outcomes.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { LeafType } from './pseudonyms/domain.ts'
 import { notCached } from './pseudonyms/pseudonym-cache.ts'
@@ -27,9 +27,9 @@ import { checkBinaryHasNoCopy, replaceCopiesInKeptValue } from './replace-copies
 import type { AsciiType, Constraint, FieldNode, FieldTally, FieldVisitor } from './survey/field-node.ts'
 import type { TopicSurvey } from './survey/survey.ts'
 import type { RecordParts } from './topic-parts.ts'
-import { createTopicReport, type MaskingTreatment } from './topic-report.ts'
+import { createTopicReport, type MaskingTreatment } from './reports/topic-report.ts'
 import { orUnmaskable, Unmaskable } from './unmaskable.ts'
-import { walkWithPlaceholders } from './walk-with-placeholders.ts'
+import { walkWithPlaceholders } from './placeholders/walk-with-placeholders.ts'
 
 /** How often a value is generated from a JSON Schema before giving up, and how many random bytes each attempt gets. */
 const generatedTriesMax = 50

@@ -3,7 +3,7 @@
 // from sampled keys.
 // Example: for keys such as `{"id":42}`, the serializer has the type `number`, and its `serialize('97')` returns `{"id":97}`.
 import { withoutWindow } from '../../../formats/decoders/streams/streams-key.ts'
-import type { Domains } from '../domains.ts'
+import type { Domains } from '../domains/domains.ts'
 import { detectKeyHashes, identifySerializer, type KeyedTopic, type KeySerializer } from '../key-partitioning.ts'
 import { findValueDomain, isTimeUnit, type LeafType } from '../pseudonyms/domain.ts'
 import type { RecordParts } from '../topic-parts.ts'

@@ -19,9 +19,9 @@ import type { DistinctValueBudget } from './distinct-sample.ts'
 import { EnumColumns } from './enum-columns.ts'
 import { EqualValueCounter } from './equal-value-counter.ts'
 import type { AsciiType, Constraint, FieldNode, FieldTree, FieldVisitor } from './field-node.ts'
-import { decideNames } from './json-names.ts'
+import { decideNames } from './names/json-names.ts'
 import { mayHoldPrivate } from './private-values.ts'
-import { RevealingNameFinder } from './revealing-names.ts'
+import { RevealingNameFinder } from './names/revealing-names.ts'
 import { SafeFields } from './safe-fields.ts'
 
 /** The first records of a topic, up to this many, are "detailed": all their fields are examined and compared with each other. */

@@ -2,7 +2,7 @@
 // Until then, the name has a node of its own, like any field. For `{"visits": {"ada": {"count": 3}}}`, there are the nodes
 // `value.visits.ada` and `value.visits.ada.count`. Afterwards, their statistics are in `value.visits.*` and `value.visits.*.count`, which
 // all entries of the map share. The name `ada` itself counts as a value of the node for the map's keys.
-import type { FieldNode } from './field-node.ts'
+import type { FieldNode } from '../field-node.ts'
 
 /** Removes `member` from `map`. `reason` says why its name will be masked: it looks like data, or the user has not confirmed it. */
 export function convertToMapKey(map: FieldNode, member: FieldNode, reason: 'data' | 'unconfirmed'): void {

@@ -4,14 +4,14 @@
 // The report also covers property names, because in JSON without a schema they can be data too. In `{"visits": {"ada": 3}}`, `visits` is
 // a field name and must stay, but `ada` is a map key and must be replaced. Masking has to guess which is which, so the report points out
 // the guesses. The user can then review them, by confirming a list of the real field names or by writing them in masking rules.
-import type { Masking } from '../../contract/masking.ts'
-import type { MaskReport } from '../../contract/slice-contents.ts'
-import type { SafeValues } from '../../contract/views/masking.ts'
-import { formatList } from '../../shared/text/lists.ts'
-import { plural } from '../../shared/text/numbers.ts'
-import type { FieldNode, FieldTally, FieldTree } from './survey/field-node.ts'
-import { findPrivacySignInName, hasBirthName, hasTimeName } from './survey/private-fields.ts'
-import { ReasonCounts } from './unmaskable.ts'
+import type { Masking } from '../../../contract/masking.ts'
+import type { MaskReport } from '../../../contract/slice-contents.ts'
+import type { SafeValues } from '../../../contract/views/masking.ts'
+import { formatList } from '../../../shared/text/lists.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import type { FieldNode, FieldTally, FieldTree } from '../survey/field-node.ts'
+import { findPrivacySignInName, hasBirthName, hasTimeName } from '../survey/private-fields.ts'
+import { ReasonCounts } from '../unmaskable.ts'
 
 /** A warning lists at most this many fields. */
 const listedPathsMax = 5

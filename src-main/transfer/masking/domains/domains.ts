@@ -3,8 +3,8 @@
 // identifiers are *joined*, and then share one domain. For example, `value.customerId` of orders joins the domain `customers:key`.
 // The input is one *survey* per topic: a first pass over its records. A survey has a `FieldNode` for each field, with the field's path,
 // statistics about its values (`stats`), and the user's masking rule for it, if there is one (`rule`).
-import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
-import type { PseudonymKind } from '../../contract/views/masking.ts'
+import type { Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
+import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import {
   findDomainName,
   groupByDomain,
@@ -15,11 +15,17 @@ import {
   type Joins,
 } from './domain-names.ts'
 import { findJoinedFields, findRepeatedFields, isIdField, isInKey, maskRepetitions, type FieldPair } from './field-joins.ts'
-import type { Domain } from './pseudonyms/domain.ts'
-import type { FieldNode } from './survey/field-node.ts'
-import { normalizeName } from './survey/field-rules.ts'
-import { choosePseudonymKind, findPrivacySignInName, findValidRange, hasBirthName, hasTimeName } from './survey/private-fields.ts'
-import type { TopicSurvey } from './survey/survey.ts'
+import type { Domain } from '../pseudonyms/domain.ts'
+import type { FieldNode } from '../survey/field-node.ts'
+import { normalizeName } from '../survey/field-rules.ts'
+import {
+  choosePseudonymKind,
+  findPrivacySignInName,
+  findValidRange,
+  hasBirthName,
+  hasTimeName,
+} from '../survey/private-fields.ts'
+import type { TopicSurvey } from '../survey/survey.ts'
 
 /** Assigns each masked field its domain. */
 export class Domains {

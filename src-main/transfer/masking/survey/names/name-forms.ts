@@ -1,9 +1,9 @@
 // Masking keeps the names of fields, but a property name in plain JSON can also be private data, such as the key of a map. This file has
 // the tests that tell the two apart by their form.
 // `customerId` and `http.method` look like field names. `ada@example.com`, `4711`, `@ada` and `report.pdf` look like data.
-import { splitAtHexIds } from '../pseudonyms/hex-ids.ts'
-import { endingIn, findPrivacySignInName, personWords, toFieldWords } from './private-fields.ts'
-import { findPrivacySignInValue, freeTextSign } from './private-values.ts'
+import { splitAtHexIds } from '../../pseudonyms/hex-ids.ts'
+import { endingIn, findPrivacySignInName, personWords, toFieldWords } from '../private-fields.ts'
+import { findPrivacySignInValue, freeTextSign } from '../private-values.ts'
 
 const emailAddressName = /.@/u
 const nameWithoutLetters = /^\P{L}*$/u

@@ -1,11 +1,11 @@
 // A key or value (a "part") that cannot be masked is replaced by a placeholder, which is filler of the same length. A placeholder keeps the
 // schema id at the start of the part, so that a consumer fails on it as it did on the original. This file decides, for one topic, how many
 // bytes are such an id. They must not be private data that only looks like one.
-import { DecodeError } from '../../formats/decoders/decoder.ts'
-import type { DecodingChoice } from '../../formats/decoders/decoding.ts'
-import { findSchemaDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
-import { measurePrefix } from '../../formats/decoders/schemas/framings.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
+import { DecodeError } from '../../../formats/decoders/decoder.ts'
+import type { DecodingChoice } from '../../../formats/decoders/decoding.ts'
+import { findSchemaDecoders } from '../../../formats/decoders/schemas/find-decoders.ts'
+import { measurePrefix } from '../../../formats/decoders/schemas/framings.ts'
+import type { LogRecord } from '../../../formats/log-record.ts'
 import { createPlaceholder } from './placeholders.ts'
 
 /** Binary data can begin like a schema id by chance. If a topic seems to have more unknown ids than this, they are assumed to be data. */

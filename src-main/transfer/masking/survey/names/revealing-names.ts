@@ -1,9 +1,9 @@
 // Finds the property names that would give away a masked value of their own record. In `{"user": "ada", "visits": {"ada": 3}}`, masking
 // `user` is pointless if the name `ada` stays. Only *unreviewed* names are checked: those that no schema, masking rule or user has
 // confirmed as field names. The names that are found go to `tree.namesEqualToMaskedValues`.
-import { isSearchable } from '../copies.ts'
-import { detachString } from '../detach-string.ts'
-import type { FieldNode, FieldTree } from './field-node.ts'
+import { isSearchable } from '../../copies.ts'
+import { detachString } from '../../detach-string.ts'
+import type { FieldNode, FieldTree } from '../field-node.ts'
 import { isHarmlessAsName } from './name-forms.ts'
 
 /** For each record, call `startRecord`, then `addValue` for its values while they are decoded, and then `endRecord`. */

@@ -1,8 +1,8 @@
 // Masking replaces the private values of a record with pseudonyms, and keeps the others. The masker notes an *outcome* for each value. It
 // uses them to show a preview, to count the masked and kept values of each field for the report, and to find *copies*: masked values that
 // also occur inside a kept one, such as a customer's name in a comment.
-import type { LeafType } from './pseudonyms/domain.ts'
-import type { AsciiType, FieldNode, FieldTally } from './survey/field-node.ts'
+import type { LeafType } from '../pseudonyms/domain.ts'
+import type { AsciiType, FieldNode, FieldTally } from '../survey/field-node.ts'
 
 /** What happened to one value of the current record. */
 interface DecodedOutcome {

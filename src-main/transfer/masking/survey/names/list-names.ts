@@ -2,8 +2,8 @@
 // whether to keep it or to replace it with a pseudonym. This file lists those decisions for the user to review, in four kinds of group:
 // `field` (kept), `doubtful` (kept, but worth a check), `data` (replaced), and `unconfirmed` (replaced until the user confirms it).
 // A `FieldNode` is one position in the JSON, such as `value.customer`, and its members are the properties that were seen there.
-import type { NameGroup } from '../../../contract/views/masking.ts'
-import type { FieldNode } from './field-node.ts'
+import type { NameGroup } from '../../../../contract/views/masking.ts'
+import type { FieldNode } from '../field-node.ts'
 
 /** A group of the kind `data` shows only this many examples. */
 const dataNamesMax = 20

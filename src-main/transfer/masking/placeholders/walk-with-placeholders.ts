@@ -1,13 +1,13 @@
 // Masks a record that has a part (its key, its value or a header) which cannot be masked, for example because it is truncated JSON.
 // Each part is masked separately. One that fails is replaced by a "placeholder": filler bytes that reveal nothing.
 // To "walk" a part means to decode it, mask its fields, and encode it again. `root` is the root of the topic's tree of fields.
-import type { MaskingOutcome } from './outcomes.ts'
+import type { MaskingOutcome } from '../reports/outcomes.ts'
 import { createPlaceholder } from './placeholders.ts'
-import type { Domain } from './pseudonyms/domain.ts'
-import type { Pseudonyms } from './pseudonyms/pseudonyms.ts'
-import type { FieldNode } from './survey/field-node.ts'
-import type { RecordParts, TopicParts } from './topic-parts.ts'
-import { orUnmaskable, Unmaskable } from './unmaskable.ts'
+import type { Domain } from '../pseudonyms/domain.ts'
+import type { Pseudonyms } from '../pseudonyms/pseudonyms.ts'
+import type { FieldNode } from '../survey/field-node.ts'
+import type { RecordParts, TopicParts } from '../topic-parts.ts'
+import { orUnmaskable, Unmaskable } from '../unmaskable.ts'
 
 interface WalkOptions {
   readonly parts: TopicParts

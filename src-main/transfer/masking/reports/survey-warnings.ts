@@ -1,10 +1,10 @@
 // The warnings of a masking report that follow from the survey, the first pass over a topic's records. Most of them name masked fields
 // whose original values could still be guessed. A `FieldNode` is one field, such as `value.userId`, with the survey's `stats` about it.
-import type { MaskReport } from '../../contract/slice-contents.ts'
-import { formatList } from '../../shared/text/lists.ts'
-import type { Domains } from './domains.ts'
-import type { FieldNode, FieldTree } from './survey/field-node.ts'
-import type { TopicSurvey } from './survey/survey.ts'
+import type { MaskReport } from '../../../contract/slice-contents.ts'
+import { formatList } from '../../../shared/text/lists.ts'
+import type { Domains } from '../domains/domains.ts'
+import type { FieldNode, FieldTree } from '../survey/field-node.ts'
+import type { TopicSurvey } from '../survey/survey.ts'
 
 /** With fewer values, the statistics of a field are not worth a warning. */
 const warnedValuesMin = 20

@@ -4,7 +4,7 @@
 // in this file. The original only decides which filler is used.
 // Example: the truncated JSON `{"age":42,"name":"Ad` becomes `{"xxx":11,"xxxx":"xx`.
 import { isUtf8 } from 'node:buffer'
-import { DecodeError, type Decoder } from '../../formats/decoders/decoder.ts'
+import { DecodeError, type Decoder } from '../../../formats/decoders/decoder.ts'
 
 /** This byte is invalid in UTF-8, and no schema registry's wire format starts with it. */
 const invalidByte = 0xff

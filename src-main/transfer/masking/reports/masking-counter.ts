@@ -1,15 +1,15 @@
 // Counts what masking (replacing private values with pseudonyms) does to the records of one topic, for the report. A "tally" is a set of
 // counts. The topic has one, and so has each field, such as `value.email`. A field's tally is attached to its node in the tree of fields.
-import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
-import type { Domains } from './domains.ts'
-import { keyHashes, type KeyHash } from './key-partitioning.ts'
+import { withoutWindow } from '../../../formats/decoders/streams/streams-key.ts'
+import type { Domains } from '../domains/domains.ts'
+import { keyHashes, type KeyHash } from '../key-partitioning.ts'
 import { countOutcome, type MaskingOutcome } from './outcomes.ts'
-import type { Pseudonyms } from './pseudonyms/pseudonyms.ts'
-import type { FieldNode, FieldTally } from './survey/field-node.ts'
-import { SurveyedFieldStats } from './survey/field-stats.ts'
-import type { SafeFields } from './survey/safe-fields.ts'
+import type { Pseudonyms } from '../pseudonyms/pseudonyms.ts'
+import type { FieldNode, FieldTally } from '../survey/field-node.ts'
+import { SurveyedFieldStats } from '../survey/field-stats.ts'
+import type { SafeFields } from '../survey/safe-fields.ts'
 import { TopicTally } from './topic-report.ts'
-import type { Unmaskable } from './unmaskable.ts'
+import type { Unmaskable } from '../unmaskable.ts'
 
 interface CounterOptions {
   readonly partitionCount: number

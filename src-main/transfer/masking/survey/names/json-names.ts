@@ -7,7 +7,7 @@
 // When these turn out to be map keys, their nodes are merged into `value.visits.*`, which stands for all values of the map. The second
 // pass then masks according to the updated tree.
 import { convertToMapKey } from './convert-to-map-key.ts'
-import type { FieldNode } from './field-node.ts'
+import type { FieldNode } from '../field-node.ts'
 import { judgeName, type JudgedObject, type NameVerdict } from './judge-name.ts'
 import { areAlike, collectKnownEndings, findLikelyMapKeys, isHugeMap, isInEveryObject } from './map-detection.ts'
 import { isPrivateName } from './name-forms.ts'

@@ -4,11 +4,11 @@
 // Equal values prove a join, unless they have low entropy: small numbers, times or single letters, which unrelated fields
 // have in common by chance. For example, `customerId` and a key that both contain "C-90417" are joined. `quantity` and `floor`,
 // which both contain 1 to 9, are not.
-import type { FieldNode } from './survey/field-node.ts'
-import { normalizeName } from './survey/field-rules.ts'
-import type { SurveyedFieldStats } from './survey/field-stats.ts'
-import { hasIdName, withoutTypeWrapper } from './survey/private-fields.ts'
-import type { TopicSurvey } from './survey/survey.ts'
+import type { FieldNode } from '../survey/field-node.ts'
+import { normalizeName } from '../survey/field-rules.ts'
+import type { SurveyedFieldStats } from '../survey/field-stats.ts'
+import { hasIdName, withoutTypeWrapper } from '../survey/private-fields.ts'
+import type { TopicSurvey } from '../survey/survey.ts'
 
 export type FieldPair = readonly [FieldNode, FieldNode]
 

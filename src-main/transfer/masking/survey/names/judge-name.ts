@@ -1,7 +1,7 @@
 // Judges whether one property name in JSON without a schema is a field name, or data: the key of a map. In `{"visits": {"ada": 3}}`,
 // `visits` is a field name and `ada` is a map key. A `FieldNode` stands for one path, such as `value.visits`, in all records of a topic.
 // Its *members* are the nodes of the properties found there, and `isMasked` says whether its values are masked. This file changes no node.
-import type { FieldNode } from './field-node.ts'
+import type { FieldNode } from '../field-node.ts'
 import { endsLikeField, isInEveryObject } from './map-detection.ts'
 import { hasFieldEnding, isCommonName, isCompoundName, isQualifiedName, looksLikeData } from './name-forms.ts'
 

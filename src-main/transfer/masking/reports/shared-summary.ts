@@ -2,9 +2,9 @@
 // In JSON without a schema, a property name may itself be data, such as a user name that is the key of a map. A name is
 // unreviewed if the user has neither confirmed it nor written it in a rule, and the summary must not reveal such names.
 // Example: if `ada` is unreviewed, the path `value.visits.ada.count` is reported as `value.visits.*`.
-import type { MaskReport } from '../../contract/slice-contents.ts'
-import { plural } from '../../shared/text/numbers.ts'
-import type { FieldNode, FieldTree } from './survey/field-node.ts'
+import type { MaskReport } from '../../../contract/slice-contents.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import type { FieldNode, FieldTree } from '../survey/field-node.ts'
 
 export interface MaskSummary {
   /** The fields whose values were all replaced, as `topic:path`. A field that a rule has masked in every topic has only its path. */

@@ -6,8 +6,8 @@
 // A `FieldNode` stands for one JSON path, such as `visits`, in all records. Its `members` are the nodes of the properties found there.
 // Its `stats` count how often the path occurred (`occurrences`), how often it held an object (`objects`), and the most properties in one
 // such object (`membersMax`). All array elements share the node `unnamedChildren.element`, and the values of all known map keys `mapValue`.
-import type { FieldNode } from './field-node.ts'
-import { noJsonType } from './field-stats.ts'
+import type { FieldNode } from '../field-node.ts'
+import { noJsonType } from '../field-stats.ts'
 import { findLastWord, isCommonName, isCompoundName, looksLikeData } from './name-forms.ts'
 
 export const isInEveryObject = (member: FieldNode, { stats }: FieldNode): boolean => member.stats.occurrences >= stats.objects

@@ -1,7 +1,7 @@
 // In JSON without a schema, the name of a property may be data, such as `ada` in `{"visits": {"ada": 3}}`. Such a name is a *map key*.
 // It gets no node of its own in the tree of fields, and is usually masked. This class has what is known about the map keys at one path,
 // such as `value.visits`, across all records. All of it is limited in size, because a map may have a different key in every record.
-import { detachString } from '../detach-string.ts'
+import { detachString } from '../../detach-string.ts'
 
 const countedMapKeysMax = 200
 const examplesMax = 100

@@ -3,10 +3,10 @@
 // the same values, like a foreign key and its primary key. They then share one domain, so that they can still be matched after masking.
 // Example: `orders:value.customerid` is joined with `customers:key`, and both fields get the domain `customers:key`.
 // The user's masking rule for a field may also *declare* its domain, which is then named `domain NAME`.
-import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { FieldPair } from './field-joins.ts'
-import type { FieldNode } from './survey/field-node.ts'
-import { normalizeName } from './survey/field-rules.ts'
+import type { FieldNode } from '../survey/field-node.ts'
+import { normalizeName } from '../survey/field-rules.ts'
 
 /**
  * Maps the name of a field's own domain to that of its shared domain. Other code treats every field in this map as an identifier.
