@@ -8,8 +8,8 @@ import { afterAll, beforeAll, it } from 'vitest'
 import { projectFolder } from '../../helpers/serve-process.ts'
 import { fetchJars, jarFolder } from './kafka-jars.mjs'
 
-/** The tests that are known to fail, each with a part of its failure, so that it cannot hide another one. */
-const knownDifferences: Readonly<Record<string, string>> = {
+/** The tests that are known to fail, each with a part of its failure or a pattern for it, so that it cannot hide another one. */
+const knownDifferences: Readonly<Record<string, string | RegExp>> = {
   // Our messages are worded differently.
   testStreamsGroupHeartbeatIsInaccessibleWhenDisabledByStaticGroupCoordinatorProtocolConfig:
     "35, errorMessage='group.coordinator",
@@ -27,8 +27,10 @@ const knownDifferences: Readonly<Record<string, string>> = {
   testDescribeStreamsAssignorNameGroupConfigFallsBackToAssignorName: 'CustomStreamsTaskAssignor',
   // They request topology descriptions without a plug-in.
   testFencedMemberCanRejoinWithEpochZero: 'topologyDescriptionRequired=true',
-  // They promote a standby one heartbeat earlier than Kafka 4.3, so there is one more store to close when the test ends.
-  shouldRecycleStateFromStandbyTaskPromotedToActiveTaskAndNotRestore: 'Expected: <4> but: was <5>',
+  // They promote a standby one heartbeat earlier than Kafka 4.3, so the new active task races with the end of the test. It may have opened
+  // one more store by then, or even restored its changelog partition, which has 4,995 or 5,005 records.
+  shouldRecycleStateFromStandbyTaskPromotedToActiveTaskAndNotRestore:
+    /Expected: <4> but: was <5>|Expected: <0L> but: was <(4995|5005)L>/,
 }
 
 const listJars = (version: string, names: string): string[] =>
@@ -133,7 +135,8 @@ it.concurrent.for(suites)(
     const results = stdout.trim().split('\n')
     const isExpected = (result: string): boolean => {
       const difference = knownDifferences[/\.(\w+)\t/.exec(result)?.[1] ?? '']
-      return result.startsWith('SUCCESSFUL') || (difference !== undefined && result.includes(difference))
+      if (result.startsWith('SUCCESSFUL')) return true
+      return difference instanceof RegExp ? difference.test(result) : difference !== undefined && result.includes(difference)
     }
     expect(results.filter(result => !isExpected(result))).toEqual([])
     expect(results).toHaveLength(count)
