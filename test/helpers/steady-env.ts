@@ -1,3 +1,4 @@
+import { pause } from '../../broker-core/client/cancel.ts'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
@@ -29,7 +30,7 @@ export function steadyEnv(logger: Logger = { write: () => undefined }): Env {
 }
 
 /** Waits on the clock of `steadyEnv`. During a stall, a plain `setTimeout` would end before as much time has passed for the brokers. */
-export const steadyPause = (delayMs: number): Promise<void> => new Promise(resolve => after(delayMs, resolve))
+export const steadyPause = (delayMs: number): Promise<void> => pause(steadyEnv().timers, delayMs)
 
 const realMs = () => process.uptime() * 1_000
 
