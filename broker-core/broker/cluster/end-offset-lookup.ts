@@ -5,7 +5,7 @@ import { brokerPeers } from '../peers/broker-peers.ts'
 import { listOffsets } from '../../kafka/protocol/messages/02-list-offsets.ts'
 
 type Peers = Pick<ReturnType<typeof brokerPeers>, 'ask'>
-type PartitionOffset = readonly [partition: number, offset: number]
+type EndOffsetEntry = readonly [partition: number, offset: number]
 
 const latestTimestamp = -1
 const readUncommitted = 0
@@ -32,7 +32,7 @@ async function listEndOffsets(
   leaderId: number,
   topic: string,
   indexes: readonly number[],
-): Promise<PartitionOffset[]> {
+): Promise<EndOffsetEntry[]> {
   const partitions = indexes.map(partitionIndex => ({ partitionIndex, currentLeaderEpoch: -1, timestamp: latestTimestamp }))
   const request = { replicaId: -1, isolationLevel: readUncommitted, topics: [{ name: topic, partitions }], timeoutMs: 0 }
   const response = await peers.ask(leaderId, listOffsets, request).catch(() => undefined)
