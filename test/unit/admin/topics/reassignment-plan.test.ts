@@ -62,6 +62,13 @@ describe('an even layout', () => {
     expect(again.map(replicas => new Set(replicas))).toEqual(balanced.map(replicas => new Set(replicas)))
   })
 
+  it('also makes the moves that only earlier moves have made possible', () => {
+    const unevenBrokers = [...'aedeacbb'].map((rack, brokerId) => ({ brokerId, rack }))
+    const before = Array.from({ length: 6 }, (_, index) => [index % 4, (index + 1) % 4, (index + 2) % 4, (index + 3) % 4])
+    const balanced = balanceReplicas(partitions(before), unevenBrokers, null)
+    expect(countsOf(balanceReplicas(partitions(balanced), unevenBrokers, null))).toEqual(countsOf(balanced))
+  })
+
   it('evens out the larger rack, while the only broker of the other rack keeps a replica of every partition', () => {
     const before = Array.from({ length: 6 }, () => [1, 2])
     const after = balanceReplicas(partitions(before), brokers(3, 2), null)
