@@ -25,7 +25,7 @@ import type {
 } from './kafka-client.ts'
 import type { TopicMetadata } from './metadata/cluster-metadata.ts'
 // This variant of the Metadata API leaves a large response to be decoded later.
-import { deferringMetadata as metadataApi } from './metadata/large-reply.ts'
+import { lazyMetadataApi } from './metadata/large-reply.ts'
 import { MetadataCache } from './metadata/metadata-cache.ts'
 import { retrying } from './retry.ts'
 import { Router } from './router.ts'
@@ -93,7 +93,7 @@ class Client implements KafkaClient {
       env,
       // The cache sends its Metadata requests through this function.
       (endpoint, body, options) =>
-        this.#sender.request(metadataApi, body, endpoint, noErrorContext, { ...options, versionMin: metadataVersionMin }),
+        this.#sender.request(lazyMetadataApi, body, endpoint, noErrorContext, { ...options, versionMin: metadataVersionMin }),
       this.#pool,
     )
     this.#coordinators = new CoordinatorCache(body => this.send(findCoordinator, body, { to: 'any' }))

@@ -10,7 +10,7 @@ import type { RequestOf } from '../kafka/protocol/api.ts'
 import type { DecodedRequest } from '../kafka/protocol/frames.ts'
 import { apiVersions } from '../kafka/protocol/messages/18-api-versions.ts'
 import type { ReplyChunks } from '../kafka/wire/reply-slots.ts'
-import type { Author, RecordCoordinates } from './record-history/authors.ts'
+import type { ClientIdentity, RecordCoordinates } from './record-history/authors.ts'
 import { type HistoryQuery, selectHistory, type TrafficHistory } from './record-history/history-tracker.ts'
 import type { TopicLookup } from './record-history/offset-runs.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
@@ -48,7 +48,7 @@ export interface TrafficQueries {
   /** `scope` selects either the last few seconds or all time. */
   activity(scope: Scope): ClientActivity
   /** Returns the client that produced a record, if it is known. */
-  author(record: RecordCoordinates): Author | null
+  author(record: RecordCoordinates): ClientIdentity | null
   /** Returns who produced, fetched and committed one record, or all records if `query` is null. */
   history(query: HistoryQuery | null): TrafficHistory
   /** Reading full tables at once would block a broker for a third of a second, so they are read in this many pages. */
@@ -212,7 +212,7 @@ export class Traffic implements TrafficQueries {
     }
   }
 
-  author(record: RecordCoordinates): Author | null {
+  author(record: RecordCoordinates): ClientIdentity | null {
     return this.#trackers.history.authors.of(record)
   }
 

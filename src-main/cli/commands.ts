@@ -1,7 +1,7 @@
 // The table of all CLI commands: Kafka's tools, Brokerbench's own commands, and placeholders for the Kafka tools that are not supported.
-import { ownCommands as separatePrograms } from '../setup/flags.mjs'
+import { ownCommands } from '../setup/flags.mjs'
 import { dataOption } from './connection/default-cluster.ts'
-import { command as defineCommand, type Command, sharedOptions } from './shell/command.ts'
+import { defineCommand, type Command, sharedOptions } from './shell/command.ts'
 import { CommandFailure } from './shell/failure.ts'
 import type { Options } from './shell/options.ts'
 
@@ -50,21 +50,21 @@ interface CommandEntry {
   readonly usage: string
   /** One line for the overview. */
   readonly summary: string
-  /** Missing for `separatePrograms`, such as `serve`. The CLI does not load them, and lists them here only for the help. */
+  /** Missing for `ownCommands`, such as `serve`. The CLI does not load them, and lists them here only for the help. */
   readonly load?: () => Promise<Command>
 }
 
 /** Our own commands, grouped by task. The help, the completions and the reference are generated from this table. */
 export const commandsByTask: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Run a cluster': {
-    serve: separatePrograms.serve,
-    open: separatePrograms.open,
+    serve: ownCommands.serve,
+    open: ownCommands.open,
     snapshots: {
       usage: 'snapshots ACTION',
       summary: 'save and restore the state of the local cluster',
       load: async () => (await import('./own/snapshots.ts')).snapshots,
     },
-    export: separatePrograms.export,
+    export: ownCommands.export,
   },
   'Read records': {
     browse: {
@@ -99,7 +99,7 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Com
       summary: 'show what happened to one record',
       load: async () => (await import('./own/records/explain.ts')).explain,
     },
-    proxy: separatePrograms.proxy,
+    proxy: ownCommands.proxy,
   },
   'Move data': {
     copy: {
@@ -119,7 +119,7 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Com
     },
   },
   'Test an application': {
-    scenario: separatePrograms.scenario,
+    scenario: ownCommands.scenario,
     faults: {
       usage: 'faults ACTION',
       summary: 'inject errors, delays and broker failures',
@@ -127,8 +127,8 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Com
     },
   },
   'Run single brokers': {
-    format: separatePrograms.format,
-    broker: separatePrograms.broker,
+    format: ownCommands.format,
+    broker: ownCommands.broker,
   },
   'Set up your tools': {
     mcp: {
@@ -210,7 +210,7 @@ export const listOptions = (name: string, command: Command): typeof sharedOption
 })
 
 /** Loads a command by its name. */
-export const commands: Readonly<Record<string, () => Promise<Command>>> = {
+export const clusterCommands: Readonly<Record<string, () => Promise<Command>>> = {
   ...kafkaCommands,
   ...ownCommandLoaders,
   ...unsupportedCommands,

@@ -5,11 +5,19 @@ import {
   type Flag,
   formatSections,
   type HelpSection,
-  type OwnCommand as CommandDescription,
-  ownCommands as standaloneCommands,
-  windowCommand as desktopOpenCommand,
+  type OwnCommand,
+  ownCommands,
+  windowCommand,
 } from '../setup/flags.mjs'
-import { allCommandNames, commandNames, commands, commandsByTask, findsRunningApp, findUsage, listOptions } from './commands.ts'
+import {
+  allCommandNames,
+  commandNames,
+  clusterCommands,
+  commandsByTask,
+  findsRunningApp,
+  findUsage,
+  listOptions,
+} from './commands.ts'
 import type { Command } from './shell/command.ts'
 import { UsageFailure } from './shell/failure.ts'
 import type { Option } from './shell/options.ts'
@@ -21,14 +29,14 @@ type Program = 'package' | 'desktop'
 const usageWidth = 31
 
 /** Returns a command's usage, examples and flags, for the help and for completion. Undefined if there is no such command. */
-export async function describeCommand(name: string): Promise<CommandDescription | undefined> {
-  const load = Object.hasOwn(commands, name) ? commands[name] : undefined
+export async function describeCommand(name: string): Promise<OwnCommand | undefined> {
+  const load = Object.hasOwn(clusterCommands, name) ? clusterCommands[name] : undefined
   if (load !== undefined) return toDescription(name, await load())
   // The commands that run as separate programs, such as `serve`, already have a description.
-  return new Map<string, CommandDescription>(Object.entries(standaloneCommands)).get(name)
+  return new Map<string, OwnCommand>(Object.entries(ownCommands)).get(name)
 }
 
-function toDescription(name: string, command: Command): CommandDescription {
+function toDescription(name: string, command: Command): OwnCommand {
   const { summary, actions } = command
   const needsCluster = command.isLocal !== true
   // Brokerbench's own commands use the running app's cluster by default. Kafka's commands must be given an address.
@@ -58,7 +66,7 @@ export const formatCommandHelp = (name: string, command: Command, columns?: numb
 /** The output of `brokerbench help [NAME]`. Throws UsageFailure for an unknown name. */
 export async function formatRequestedHelp(program: Program, name: string | undefined, columns?: number): Promise<string> {
   if (name === undefined || name === 'help') return formatAppHelp(program)
-  const description = program === 'desktop' && name === 'open' ? desktopOpenCommand : await describeCommand(name)
+  const description = program === 'desktop' && name === 'open' ? windowCommand : await describeCommand(name)
   if (description !== undefined) return commandHelp(description, 'brokerbench', columns)
   const closestName = closest(name, allCommandNames)
   const hint = closestName === undefined ? 'brokerbench help lists the commands' : `did you mean ${closestName}?`
@@ -68,9 +76,7 @@ export async function formatRequestedHelp(program: Program, name: string | undef
 /** The output of `brokerbench --help`. The desktop app has its own description of `open`, because there it opens the app's window. */
 export function formatAppHelp(program: Program): string {
   const tasks = Object.entries(commandsByTask).map(([task, rows]): HelpSection => {
-    const visibleRows = Object.values(rows).map(row =>
-      program === 'desktop' && row === standaloneCommands.open ? desktopOpenCommand : row,
-    )
+    const visibleRows = Object.values(rows).map(row => (program === 'desktop' && row === ownCommands.open ? windowCommand : row))
     return [task, visibleRows.map(({ usage, summary }) => [usage.padEnd(usageWidth), summary])]
   })
   return [

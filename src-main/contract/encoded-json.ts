@@ -14,4 +14,4 @@ export class EncodedJson<T> {
   }
 }
 
-export const valueOf = <T>(answer: T | EncodedJson<T>): T => (answer instanceof EncodedJson ? answer.read() : answer)
+export const decodeIfEncoded = <T>(answer: T | EncodedJson<T>): T => (answer instanceof EncodedJson ? answer.read() : answer)

@@ -3,7 +3,7 @@
 //
 //   brokerbench --brokers 1 kafka:9092  →  { kind: 'window', args: ['--brokers', '1'], open: 'kafka:9092' }
 //   brokerbench serve --brokers 1       →  { kind: 'command', name: 'serve', args: ['--brokers', '1'] }
-import { commands as clusterCommands } from '../cli/commands.ts'
+import { clusterCommands } from '../cli/commands.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import {
   findWindowOptionValue,

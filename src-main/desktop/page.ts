@@ -1,7 +1,7 @@
 // Serves the desktop app's UI to its Electron windows, and connects each window's page to the main process through a message port.
 import { protocol, MessageChannelMain, ipcMain, type MessagePortMain, type WebFrameMain } from 'electron'
 import { pageHeaders, readStaticFile } from '../api/web/static-files.ts'
-import { valueOf as decodeIfEncoded } from '../contract/encoded-json.ts'
+import { decodeIfEncoded } from '../contract/encoded-json.ts'
 import { portGreeting, type Port, type ToWindow } from '../contract/messages.ts'
 import { manualFolder, manualIndex } from '../shared/wording/manual-links.ts'
 

@@ -2,18 +2,18 @@
 // and their properties. A reset, or a restore from a snapshot, replaces all members and their files, while the host stays the same.
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
-import { clusterMembers, type ClusterMembers, type MembersOptions } from './cluster-members.ts'
+import { createClusterMembers, type ClusterMembers, type MembersOptions } from './cluster-members.ts'
 import { bootstrapOf, securedBootstrapOf, type ClusterShape } from './cluster-shape.ts'
-import { type HostSecurity, hostSecurity, type SecurityActions } from './security/host-security.ts'
+import { type HostSecurity, createHostSecurity, type SecurityActions } from './security/host-security.ts'
 import type { InjectedFaults, CreateFaultInjector } from './fault-injector.ts'
-import { hostEvents, type HostEvents } from './host-events.ts'
-import { type HostTraffic, hostTraffic } from './host-traffic.ts'
+import { createHostEvents, type HostEvents } from './host-events.ts'
+import { type HostTraffic, createHostTraffic } from './host-traffic.ts'
 import { hasEnded, type LocalBroker } from './brokers/local-broker.ts'
-import { replacementGate } from './brokers/broker-replacement.ts'
+import { createReplacementGate } from './brokers/broker-replacement.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 import { createResetAndSnapshots, type ResetAndRestoreOptions } from './reset-and-restore.ts'
 import type { HostSnapshots } from './snapshots/host-snapshots.ts'
-import { startBarrier } from './brokers/start-barrier.ts'
+import { createStartBarrier } from './brokers/start-barrier.ts'
 
 /** A broker that makes no progress in shutting down for this long is killed, so that the whole app ends within 5 s. */
 const stopWithinMs = 3_500
@@ -43,6 +43,7 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
   setProperties(properties: Readonly<Record<string, string>>): void
   /** Running brokers whose properties have changed since they were started. */
   brokersToRestart(): number[]
+  /** Adds a broker, removes one, or empties its disk. */
   readonly members: Pick<ClusterMembers, 'add' | 'remove' | 'empty'>
   /**
    * Stops every broker, removes all of their files and starts a new, empty cluster with the original brokers. Throws
@@ -67,42 +68,42 @@ export interface HostOptions extends MembersOptions, ResetAndRestoreOptions, Pic
 }
 
 /** The local cluster: one broker per member, started, stopped and killed one by one or together. */
-export function clusterHost(hostOptions: HostOptions): ClusterHost {
-  const log = hostEvents(hostOptions.nowMs)
-  // `gate.pass()` throws while the members are being replaced, and after a replacement has failed halfway.
-  const gate = replacementGate()
-  // The members are created with the services' `options`, so they don't exist yet. The services only call these functions later.
+export function createClusterHost(hostOptions: HostOptions): ClusterHost {
+  const eventLog = createHostEvents(hostOptions.nowMs)
+  const gate = createReplacementGate()
+  // The brokers need the services, and the services need the brokers. So the services are created first, and look up the brokers later
+  // through these callbacks.
   const getMembers = (): ClusterMembers => members
   const callbacks = { getMembers, requireMembers, publish }
-  const { barrier, traffic, security, injector, options } = createBrokerServices(hostOptions, log, callbacks)
-  let members: ClusterMembers = clusterMembers(options, publish)
+  const { barrier, traffic, security, injector, brokerOptions } = createBrokerServices(hostOptions, eventLog, callbacks)
+  let members: ClusterMembers = createClusterMembers(brokerOptions, publish)
   let readyAfterMs: number | null = null // How long the last start of the cluster took.
-  const view = watched(buildView(members, log, readyAfterMs))
+  const view = watched(buildView(members, eventLog, readyAfterMs))
 
   function requireMembers(): ClusterMembers {
-    gate.pass()
+    gate.throwIfClosed()
     return members
   }
   function publish(): void {
-    view.set(buildView(members, log, readyAfterMs))
-    log.compare(view.value) // Logs each broker whose state has changed.
+    view.set(buildView(members, eventLog, readyAfterMs))
+    eventLog.logStateChanges(view.value)
   }
   async function startMembers(): Promise<void> {
-    const startMs = options.nowMs()
+    const startMs = hostOptions.nowMs()
     await barrier.during(() => startTogether(members.all()).then(security.createMissingUsers))
-    readyAfterMs = options.nowMs() - startMs
+    readyAfterMs = hostOptions.nowMs() - startMs
     publish()
   }
   function stop(): Promise<void> {
-    injector.abandon() // Ends all faults.
+    injector.endAllFaults()
     return stopTogether(members.all())
   }
   function replaceMembers(shape: ClusterShape): void {
-    members = clusterMembers({ ...options, shape }, publish)
+    members = createClusterMembers({ ...brokerOptions, shape }, publish)
     publish()
   }
 
-  const partsForReplacement = { gate, members: getMembers, stop, start: startMembers, adopt: replaceMembers, log, traffic }
+  const partsForReplacement = { gate, members: getMembers, stop, start: startMembers, replaceMembers, log: eventLog, traffic }
   return {
     get shape() {
       return members.shape
@@ -111,7 +112,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
       return bootstrapOf(members.shape)
     },
     view,
-    log,
+    log: eventLog,
     traffic,
     faults: injector.faults,
     get members() {
@@ -119,17 +120,17 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     },
     broker: brokerId => requireMembers().broker(brokerId),
     async start() {
-      gate.pass()
+      gate.throwIfClosed()
       await startMembers()
     },
     stop,
-    ...createResetAndSnapshots(options, partsForReplacement),
+    ...createResetAndSnapshots(brokerOptions, partsForReplacement),
     restartBroker: brokerId => restart(requireMembers().broker(brokerId)),
     ...security,
-    setProperties: properties => setChosenProperties(requireMembers(), properties, options),
+    setProperties: properties => setChosenProperties(requireMembers(), properties, hostOptions),
     brokersToRestart: () => members.brokersToRestart(),
     kill() {
-      injector.abandon()
+      injector.endAllFaults()
       return killTogether(members.all())
     },
     releaseLostClients: async () => (await Promise.all(members.all().map(broker => broker.releaseLostClients()))).flat(),
@@ -148,19 +149,19 @@ interface HostCallbacks {
 }
 
 /**
- * Creates the services that all brokers share, and the `options` with which the brokers must be created. The option `run` is the function
+ * Creates the services that all brokers share, and the options with which the brokers must be created. The option `run` is the function
  * that starts a broker, and three of the services wrap it:
  * - The `barrier` delays client requests until all starting brokers are ready.
  * - The `traffic` observer collects each broker's client activity.
  * - The `injector` applies faults.
  */
 function createBrokerServices(hostOptions: HostOptions, log: HostEvents, { getMembers, requireMembers, publish }: HostCallbacks) {
-  const barrier = startBarrier(hostOptions.run)
-  const { run: observedRun, traffic } = hostTraffic(barrier.run, hostOptions.nowMs)
-  const security = hostSecurity({ ...hostOptions, members: requireMembers, onChange: publish })
+  const barrier = createStartBarrier(hostOptions.run)
+  const { run: observedRun, traffic } = createHostTraffic(barrier.run, hostOptions.nowMs)
+  const security = createHostSecurity({ ...hostOptions, members: requireMembers, onChange: publish })
   const injector = hostOptions.createFaultInjector({ members: getMembers, security, log, traffic })
-  const options = withEventLog({ ...hostOptions, run: injector.wrapRun(observedRun) }, log, publish)
-  return { barrier, traffic, security, injector, options }
+  const brokerOptions = withEventLog({ ...hostOptions, run: injector.wrapRun(observedRun) }, log, publish)
+  return { barrier, traffic, security, injector, brokerOptions }
 }
 
 /** In a shape, `chosen` has the server properties that the user has set. They are applied only if they could be saved. */

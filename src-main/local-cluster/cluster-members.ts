@@ -73,7 +73,7 @@ export interface ClusterMembers {
   empty(brokerId: number): Promise<void>
 }
 
-export function clusterMembers(options: MembersOptions, onChange: () => void): ClusterMembers {
+export function createClusterMembers(options: MembersOptions, onChange: () => void): ClusterMembers {
   const { files, freePort, remember: saveAdded } = options
   let { shape } = options
   const makeBroker = createBrokerFactory(options, () => shape, onChange)

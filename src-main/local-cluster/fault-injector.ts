@@ -24,7 +24,7 @@ export interface FaultInjector {
   /** Wraps the function that starts a broker, so that every broker receives the active faults when it starts. */
   wrapRun(run: RunBroker): RunBroker
   /** Ends all faults without undoing their effects. Called before the whole cluster stops. */
-  abandon(): void
+  endAllFaults(): void
 }
 
 /** The parts of the cluster that faults act on. */

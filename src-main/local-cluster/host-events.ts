@@ -26,7 +26,7 @@ export interface HostEvents {
   readonly hasOtherClients: boolean
   add(brokerId: number, event: BrokerEvent): void
   /** Adds an event for each broker whose state has changed since the last call. */
-  compare(view: LocalClusterView): void
+  logStateChanges(view: LocalClusterView): void
   /** How often the cluster has been replaced, which is the number of calls to `startOver`. */
   readonly replacements: number
   /** Starts a new feed, whose first event says why. Subscribers of the old feed receive nothing more. */
@@ -40,7 +40,7 @@ const defaultClientId = /^(producer$|consumer-)/
 const isOtherClient = ({ software, client }: BrokerEvent['fields']): boolean =>
   software !== clientSoftware.clientSoftwareName || defaultClientId.test(String(client))
 
-export function hostEvents(nowMs: () => number): HostEvents {
+export function createHostEvents(nowMs: () => number): HostEvents {
   let events = feed<HostEvent>(eventsMax)
   let hasOtherClients = false
   let replacements = 0
@@ -60,7 +60,7 @@ export function hostEvents(nowMs: () => number): HostEvents {
       return replacements
     },
     add,
-    compare({ brokers }) {
+    logStateChanges({ brokers }) {
       for (const { brokerId, state, failure } of brokers) {
         if (states.get(brokerId) === state) continue
         states.set(brokerId, state)

@@ -63,7 +63,10 @@ const cacheMinMs = 500
 const cacheMaxMs = 10_000
 
 /** Wraps `run`, so that the activity of each broker is saved before the broker is stopped or killed. */
-export function hostTraffic(run: RunBroker, nowMs: () => number): { readonly run: RunBroker; readonly traffic: HostTraffic } {
+export function createHostTraffic(
+  run: RunBroker,
+  nowMs: () => number,
+): { readonly run: RunBroker; readonly traffic: HostTraffic } {
   const traffic = new BrokersTraffic(nowMs)
   return {
     traffic,

@@ -11,7 +11,7 @@ import { brokerFiles } from './cluster-members.ts'
 import { nodeRestartEnv } from './brokers/broker-restart.ts'
 import type { BrokerEvent, RunBroker } from './brokers/broker-runner.ts'
 import type { CreateFaultInjector } from './fault-injector.ts'
-import { clusterHost, type ClusterHost } from './cluster-host.ts'
+import { createClusterHost, type ClusterHost } from './cluster-host.ts'
 import { choosePortForNewBroker, localBrokerAddress, planClusterPorts } from './cluster-ports.ts'
 import { listPorts, nodeProperties, ownProperties, type ClusterShape } from './cluster-shape.ts'
 import {
@@ -187,7 +187,7 @@ interface HostResources {
 /** Creates the host. Its callbacks perform all operations that involve the data directory or the ports. */
 function createHost(initialShape: ClusterShape, resources: HostResources, env: LocalClusterEnv): ClusterHost {
   const { directory, reservations, securityEnv } = resources
-  const cluster: ClusterHost = clusterHost({
+  const cluster: ClusterHost = createClusterHost({
     shape: initialShape,
     // Starts one broker, after repairing its log directory if necessary.
     run(properties, onEvent, onRecovery) {

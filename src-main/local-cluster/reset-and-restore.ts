@@ -1,12 +1,12 @@
 // The two operations that replace all brokers of the local cluster and their files: a reset, which starts an empty cluster, and a restore
 // from a snapshot. Each operation exchanges the files and returns the new cluster's *shape*, which is its configuration: its id, brokers
-// and ports. `brokerReplacement` does the rest: it blocks other operations meanwhile, notifies the listeners, and starts the new brokers.
+// and ports. `createBrokerReplacement` does the rest: it blocks other operations meanwhile, notifies the listeners, and starts the new brokers.
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 import { FailureError } from '../contract/failure.ts'
-import { brokerReplacement, type HostParts, type ReplacementHost } from './brokers/broker-replacement.ts'
+import { createBrokerReplacement, type HostParts, type ReplacementHost } from './brokers/broker-replacement.ts'
 import type { MembersOptions } from './cluster-members.ts'
 import type { ClusterShape } from './cluster-shape.ts'
-import { type HostSnapshots, hostSnapshots } from './snapshots/host-snapshots.ts'
+import { type HostSnapshots, createHostSnapshots } from './snapshots/host-snapshots.ts'
 import type { SnapshotStore } from './snapshots/snapshot-store.ts'
 
 export interface ResetAndRestoreOptions extends Pick<MembersOptions, 'secure'> {
@@ -25,17 +25,16 @@ interface ResetAndSnapshots {
 
 export function createResetAndSnapshots(options: ResetAndRestoreOptions, parts: HostParts): ResetAndSnapshots {
   const listeners = new Set<(event: ClusterReplaced) => void>()
-  const replace = brokerReplacement(parts, options.prepare, event => {
+  const replace = createBrokerReplacement(parts, options.prepare, event => {
     for (const listener of listeners) listener(event)
   })
   return {
     onReplaced: listener => void listeners.add(listener),
     reset: () => replace({ cause: 'reset', summary: 'the cluster was reset' }, host => emptyDirectory(host, options.renew)),
-    snapshots: hostSnapshots({
+    snapshots: createHostSnapshots({
       store: options.snapshotStore,
       brokers() {
-        // Throws while the brokers are being replaced.
-        parts.gate.pass()
+        parts.gate.throwIfClosed()
         return parts.members().all()
       },
       replaceBrokers: (why, restoreFiles) =>

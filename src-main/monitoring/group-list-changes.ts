@@ -5,7 +5,7 @@
 import { oncePer } from '../base/once.ts'
 import { findWorstByGroup } from '../shared/group-findings.ts'
 import type { GroupDiagnosis } from '../contract/views/findings.ts'
-import type { GroupChange, GroupFinding, ListedGroup } from '../contract/views/groups.ts'
+import type { GroupChange, GroupFinding, DiagnosedGroupSummary } from '../contract/views/groups.ts'
 import type { ListedSampledGroup } from '../sampling/cluster-sample.ts'
 import { type GroupListSources, isShownAsChecked, toListedGroup } from './group-list-row.ts'
 
@@ -109,7 +109,7 @@ export class SubscriberRows {
 const omitTopics = ({ topics: _topics, ...otherFields }: GroupChange): GroupChange => otherFields
 
 /** Leaves out the topics, which are compared separately, and the time of the sample, which alone is no reason to send the row again. */
-function toComparableJson({ topics: _topics, asOfMs, ...otherFields }: ListedGroup): string {
+function toComparableJson({ topics: _topics, asOfMs, ...otherFields }: DiagnosedGroupSummary): string {
   return JSON.stringify({ ...otherFields, isSampled: asOfMs !== null })
 }
 

@@ -4,7 +4,7 @@
 // - A *diagnosis* lists problems ("findings"). `findings.latest` holds the diagnosis of the whole cluster, and `findings.lastOfGroup`
 //   returns that of one group. A group is *checked* once it has been diagnosed.
 import { summarizeGroup } from '../admin/groups/group-views.ts'
-import type { ListedGroup } from '../contract/views/groups.ts'
+import type { DiagnosedGroupSummary } from '../contract/views/groups.ts'
 import type { ListedSampledGroup } from '../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../sampling/connection-monitor.ts'
 import type { ConnectionFindings } from './diagnosis/collectors/connection-findings.ts'
@@ -20,7 +20,7 @@ export function toListedGroup(
   { monitor: { sampler }, findings }: GroupListSources,
   group: ListedSampledGroup,
   isChecked: boolean,
-): ListedGroup {
+): DiagnosedGroupSummary {
   // The tracker has the group's latest sample and its lag history.
   const tracker = sampler.group(group.group)
   const summary = summarizeGroup(group, tracker, sampler.memberCount(group.group))

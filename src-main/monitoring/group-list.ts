@@ -5,7 +5,7 @@
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
 import { readChanges } from '../base/scheduling/watch.ts'
 import { plural } from '../shared/text/numbers.ts'
-import type { GroupChange, GroupList, GroupListPart, ListedGroup } from '../contract/views/groups.ts'
+import type { GroupChange, GroupList, GroupListPart, DiagnosedGroupSummary } from '../contract/views/groups.ts'
 import type { ClusterSample } from '../sampling/cluster-sample.ts'
 import { SubscriberRows } from './group-list-changes.ts'
 import { type GroupListSources, toListedGroup } from './group-list-row.ts'
@@ -24,7 +24,7 @@ export async function listGroupSummaries(sources: GroupListSources): Promise<Gro
   const sample = sampler.now.value
   // Pausing now and then keeps a long list from blocking the event loop.
   const pauseIfDue = createTimeSlicer(client.env)
-  const groups: ListedGroup[] = []
+  const groups: DiagnosedGroupSummary[] = []
   for (const group of sample.groups) {
     groups.push(toListedGroup(sources, group, sources.findings.isChecked(group)))
     if (groups.length % groupsPerPart === 0) await pauseIfDue()

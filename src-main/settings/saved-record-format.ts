@@ -2,7 +2,7 @@
 // `{ name: New order, topic: orders, key: A-1, valueEncoding: registry, valueSchema: orders-value, value: '{"total": 5}' }`.
 import { YamlFields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
-import { partEncodings, produceOne } from '../contract/calls/records.ts'
+import { partEncodings, produceOneInput } from '../contract/calls/records.ts'
 import type { SavedRecord } from '../contract/calls/saved.ts'
 
 const headersMax = 1_000
@@ -30,7 +30,7 @@ export function readRecord(entry: YamlFields, name: string): SavedRecord {
   const hasEitherValueOrTombstone = entry.has('value') !== entry.flag('tombstone')
   if (!hasEitherValueOrTombstone) entry.refuse('value', 'A record needs either "value" or "tombstone: true".')
   const acks = entry.word('acks', ['all', '1', '0'], 'all')
-  const compressionTypes = produceOne.shape.compression.unwrap().options
+  const compressionTypes = produceOneInput.shape.compression.unwrap().options
   return {
     name,
     topic,

@@ -4,7 +4,7 @@
 import { readFileSync, unwatchFile, watchFile } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { connectSettings } from '../contract/calls/connect.ts'
-import { glue } from '../contract/calls/registry.ts'
+import { glueSettings } from '../contract/calls/registry.ts'
 import type { GlueSettings, Preferences, RegistrySettings } from '../contract/views/app.ts'
 import {
   markRestored,
@@ -97,7 +97,11 @@ export function openSettings(
       { name: 'Kafka Connect', address: connectSettings },
       onProblem,
     ),
-    glueAddresses: openServiceAddresses(join(dirname(path), 'aws-glue.json'), { name: 'AWS Glue', address: glue }, onProblem),
+    glueAddresses: openServiceAddresses(
+      join(dirname(path), 'aws-glue.json'),
+      { name: 'AWS Glue', address: glueSettings },
+      onProblem,
+    ),
     follow: (onChange, everyMs = 1_000) =>
       watchSettings(path, everyMs, () => {
         settings.refresh()

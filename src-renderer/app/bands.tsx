@@ -17,7 +17,7 @@ import { useCurrentConnection } from './current-connection.ts'
 import { texts } from './texts.ts'
 import { bridge, failureOf } from '../bridge/bridge.ts'
 import { ConfirmDialog } from '../widgets/dialogs/confirm.tsx'
-import { toast } from '../widgets/dialogs/toasts.ts'
+import { showToast } from '../widgets/dialogs/toasts.ts'
 import styles from './app.module.css'
 import { endFaults, isOn, stopScenario, timeLeft, useFaults, useFaultSubscription } from '../common/faults/fault-state.ts'
 import { useLatest } from '../bridge/use-stream.ts'
@@ -97,7 +97,7 @@ export function ReadOnlyBand() {
   const setReadOnly = (isReadOnly: boolean) => bridge.call('connections.update', { connection: id, readOnly: isReadOnly })
   const makeReadOnly = () =>
     void setReadOnly(true).catch((error: unknown) =>
-      toast({ level: 'error', title: texts.band.notLocked, detail: failureOf(error).message }),
+      showToast({ level: 'error', title: texts.band.notLocked, detail: failureOf(error).message }),
     )
   return (
     <div className={styles.band} style={{ '--band': connectionColour(connection) } as CSSProperties}>

@@ -7,7 +7,7 @@ import { useDiagnosisStream, useHasNoController } from '../common/monitoring/dia
 import { pageOf, type PageKind } from '../navigation/pages.ts'
 import { openPage, useActiveRoute } from '../navigation/tabs.ts'
 import { Button, IconButton } from '../widgets/controls/button.tsx'
-import { closeToast, toast as showToast, useToasts, type Toast } from '../widgets/dialogs/toasts.ts'
+import { closeToast, showToast, useToasts, type Toast } from '../widgets/dialogs/toasts.ts'
 import styles from './app.module.css'
 import { useCurrentConnection } from './current-connection.ts'
 import { texts } from './texts.ts'

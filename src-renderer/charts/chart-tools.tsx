@@ -5,7 +5,7 @@ import { useTimeZone } from '../preferences/use-appearance.ts'
 import { Button, IconButton } from '../widgets/controls/button.tsx'
 import { Segmented } from '../widgets/controls/segmented.tsx'
 import { formatTime } from '../widgets/display/time.ts'
-import { toast } from '../widgets/dialogs/toasts.ts'
+import { showToast } from '../widgets/dialogs/toasts.ts'
 import { chartSpans, type ShownRange } from './shown-range.ts'
 import type { ChartSeries } from './series.ts'
 import styles from './charts.module.css'
@@ -65,9 +65,9 @@ async function copyPicture(box: HTMLElement | null, text: PictureText): Promise<
   try {
     // Pass the promise without awaiting it, because a click grants clipboard access only briefly.
     await navigator.clipboard.write([new ClipboardItem({ 'image/png': renderPicture(box, text) })])
-    toast({ level: 'info', title: words.copied, detail: '' })
+    showToast({ level: 'info', title: words.copied, detail: '' })
   } catch (error) {
-    toast({ level: 'error', title: words.notCopied, detail: (error as Error).message })
+    showToast({ level: 'error', title: words.notCopied, detail: (error as Error).message })
   }
 }
 

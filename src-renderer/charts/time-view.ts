@@ -10,18 +10,18 @@ export const durationMsOf = ({ fromMs, toMs }: TimeRange): number => toMs - from
 
 export const toAxisRange = ({ fromMs, toMs }: TimeRange): AxisRange => ({ from: fromMs, to: toMs })
 const toAxisLimits = (limits: TimeRange): AxisLimits => ({ ...toAxisRange(limits), shortest: shortestMs })
-export const timesOf = ({ from, to }: AxisRange): TimeRange => ({ fromMs: from, toMs: to })
+export const axisToTimeRange = ({ from, to }: AxisRange): TimeRange => ({ fromMs: from, toMs: to })
 
 /** A `factor` below 1 zooms in. The time `aroundMs` keeps its position on screen. */
 export const zoomedTime = (range: TimeRange, limits: TimeRange, factor: number, aroundMs?: number): TimeRange =>
-  timesOf(zoomedRange(toAxisRange(range), toAxisLimits(limits), factor, aroundMs))
+  axisToTimeRange(zoomedRange(toAxisRange(range), toAxisLimits(limits), factor, aroundMs))
 
 export const pannedTime = (range: TimeRange, limits: TimeRange, byMs: number): TimeRange =>
-  timesOf(pannedRange(toAxisRange(range), toAxisLimits(limits), byMs))
+  axisToTimeRange(pannedRange(toAxisRange(range), toAxisLimits(limits), byMs))
 
 /** Moves a range into the limits, and shortens it only if it is longer than they are. */
 export const withinLimits = (range: TimeRange, limits: TimeRange): TimeRange =>
-  timesOf(rangeWithin(toAxisRange(range), toAxisLimits(limits)))
+  axisToTimeRange(rangeWithin(toAxisRange(range), toAxisLimits(limits)))
 
 /** What is being dragged: one edge of the zoomed range, or all of it. */
 export type ZoomPart = keyof TimeRange | 'whole'

@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import { dayMs } from '../../src-main/shared/time/time-units.ts'
 import { AxisGlide, type Frames } from '../charts/axis-glide.ts'
-import { pannedTime, toAxisRange, durationMsOf, timesOf as toTimeRange, withinLimits, zoomedTime } from '../charts/time-view.ts'
+import { pannedTime, toAxisRange, durationMsOf, axisToTimeRange, withinLimits, zoomedTime } from '../charts/time-view.ts'
 import type { TimeRange } from '../charts/series.ts'
 
 export interface AxisState {
@@ -39,7 +39,7 @@ export class AxisView {
 
   constructor(spanMs: number, clock: AxisClock) {
     this.#clock = clock
-    this.#animation = new AxisGlide(clock, range => this.store.setState({ range: toTimeRange(range) }))
+    this.#animation = new AxisGlide(clock, range => this.store.setState({ range: axisToTimeRange(range) }))
     this.#eventPeriod = { fromMs: clock.nowMs() - fullRangeMinMs, toMs: clock.nowMs() }
     this.store = createStore<AxisState>(() => ({ range: this.#recentRange(spanMs), isLive: true, isAll: false, marked: null }))
   }
@@ -120,7 +120,7 @@ export class AxisView {
   /** Returns the range at which the running animation will end, or else the visible one. */
   #targetRange(): TimeRange {
     const { target } = this.#animation
-    return target === null ? this.store.getState().range : toTimeRange(target)
+    return target === null ? this.store.getState().range : axisToTimeRange(target)
   }
 
   #recentRange(spanMs: number): TimeRange {

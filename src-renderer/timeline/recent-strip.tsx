@@ -47,7 +47,7 @@ const noSelection: ReadonlySet<number> = new Set()
  * A one-line strip of the last hour's events. Links to the timeline with the same filter. Not shown for opened directories,
  * which have no recent events.
  */
-export const RecentStrip = memo(function RecentStrip(props: RecentStripProps) {
+export const RecentEventsStrip = memo(function RecentStrip(props: RecentStripProps) {
   return useConnection(props.connection)?.kind === 'directory' ? null : <Strip {...props} />
 })
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { bridge as client } from '../../src-renderer/bridge/bridge.ts'
 import { useLatest } from '../../src-renderer/bridge/use-stream.ts'
 import { CodeInput } from '../../src-renderer/editor/code-input.tsx'
-import { toast, useToasts } from '../../src-renderer/widgets/dialogs/toasts.ts'
+import { showToast, useToasts } from '../../src-renderer/widgets/dialogs/toasts.ts'
 import { expectAccessible } from './harness/accessibility.ts'
 import { foreignConnection, localConnection } from './harness/connections.ts'
 import { renderComponent } from './harness/render.tsx'
@@ -33,7 +33,7 @@ it('reports a request without a response, and input that the contract rejects', 
 it.each([1, 2])('starts with empty stores (%i)', async () => {
   expect(useToasts.getState().toasts).toEqual([])
   await renderComponent(null)
-  toast({ level: 'error', title: 'Left behind', detail: '' })
+  showToast({ level: 'error', title: 'Left behind', detail: '' })
   await screen.findByText('Left behind')
 })
 

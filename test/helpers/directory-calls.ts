@@ -2,7 +2,7 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { contract, type CallName, type InputOf, type OutputOf } from '../../src-main/contract/contract.ts'
-import { valueOf } from '../../src-main/contract/encoded-json.ts'
+import { decodeIfEncoded } from '../../src-main/contract/encoded-json.ts'
 import { directoryEndpoint } from '../../src-main/log-files/opened-directory.ts'
 import { createDirectoryNetwork } from '../../src-main/log-files/directory-network.ts'
 import type { CallContext } from '../../src-main/base/calls/handlers.ts'
@@ -41,7 +41,7 @@ export function openDirectoryCalls(path: string): DirectoryCalls {
     client,
     async call(name, input) {
       const handler = handlers[name] as (input: unknown, context: CallContext) => Promise<unknown>
-      return valueOf(await handler(contract[name].input.parse(input), context)) as never
+      return decodeIfEncoded(await handler(contract[name].input.parse(input), context)) as never
     },
     close: () => client.close(),
   }

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, vi } from 'vitest'
-import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { alterGroupOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -155,7 +155,7 @@ export const ordinaryConditions: Readonly<Record<string, (table: LagTable) => Pr
   },
   async 'records deleted past the commit'(table) {
     const group = await table.prepare('purged')
-    await deleteRecords(table.client, [{ topic: 'purged', partition: 0, beforeOffset: 60 }])
+    await deleteRecordsBefore(table.client, [{ topic: 'purged', partition: 0, beforeOffset: 60 }])
     await table.commit(group, 'purged', [10, 10, 100], [40, 90, 0])
     expect(await table.check(group)).toBe('')
   },

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { StreamsGroup } from '../../broker-core/client/admin/streams-group.ts'
+import type { DescribedStreamsGroup } from '../../broker-core/client/admin/streams-group.ts'
 import type { ClientActivity } from '../../broker-core/traffic/client-activity.ts'
 import { inferTopology, listInternalTopics } from '../../src-main/admin/groups/topology/inferred-topology.ts'
 import type { StreamsTopology } from '../../src-main/contract/views/topology.ts'
@@ -16,7 +16,7 @@ export interface TopologyRecording {
   readonly partitionCounts: Readonly<Record<string, number>>
   /** The assignments are in base64. */
   readonly members: Readonly<Record<ClassicGroup, readonly { readonly memberId: string; readonly assignment: string }[]>>
-  readonly streamsGroup: StreamsGroup
+  readonly streamsGroup: DescribedStreamsGroup
   readonly activity: ClientActivity | undefined
 }
 

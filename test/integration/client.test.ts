@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { alterConfigs, describeConfigs, describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
 import { describeCluster, describeFeatures, describeQuorum } from '../../broker-core/client/admin/cluster.ts'
-import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { describeGroup } from '../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { deleteGroups, listGroups } from '../../broker-core/client/admin/groups.ts'
@@ -136,7 +136,7 @@ describe(`the client on ${foreign ?? 'our cluster'}`, () => {
       Array.from({ length: 30 }, (_, i) => producer.send({ topic, partition: 0, key: null, value: text(`${i}`) })),
     )
     await producer.close()
-    const [done, absent] = await deleteRecords(client, [
+    const [done, absent] = await deleteRecordsBefore(client, [
       { topic, partition: 0, beforeOffset: 10 },
       { topic, partition: 9, beforeOffset: 10 },
     ])

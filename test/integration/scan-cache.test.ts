@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { type AclBinding, addAcls } from '../../broker-core/client/admin/acls.ts'
 import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
-import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { createTopics, deleteTopics, type TopicToCreate } from '../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -166,7 +166,7 @@ describe('a page with a cache', () => {
   it('fetches new records, and omits deleted ones', async () => {
     const { client, compare } = await openFilled('retained')
     await produce(bootstrap, 'retained', 'g')
-    await deleteRecords(client, [{ topic: 'retained', partition: 0, beforeOffset: 4 }])
+    await deleteRecordsBefore(client, [{ topic: 'retained', partition: 0, beforeOffset: 4 }])
     expect((await compare()).rows).toEqual(['0@4 e', '0@5 f', '0@6 g'])
     expect(await compare({ ranges: [{ partition: 0, fromOffset: 1, toOffset: 6 }] })).toMatchObject({
       gaps: ['deleted'],

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
-import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { alterGroupOffsets, committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { alterShareOffsets, shareOffsets } from '../../broker-core/client/admin/share-offsets.ts'
 import { createTopics, deleteTopics } from '../../broker-core/client/admin/topics.ts'
@@ -242,7 +242,7 @@ describe('a slice that cannot be finished', () => {
   }
 
   it('says that records have expired', async () => {
-    const expire = () => deleteRecords(there, [{ topic: 'expiring', partition: 0, beforeOffset: 55 }])
+    const expire = () => deleteRecordsBefore(there, [{ topic: 'expiring', partition: 0, beforeOffset: 55 }])
     expect(await failureOf('expiring', expire)).toBe(
       'records of expiring-0 were deleted at the source before they were read: it now begins at offset 55',
     )

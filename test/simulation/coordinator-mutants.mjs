@@ -70,7 +70,7 @@ export const coordinatorMutants = [
     why: 'records that were reported as committed are gone (TXN-02)',
     file: `${transactions}/init-producer-id.ts`,
     find: `    case 'PrepareEpochFence':
-      return answer(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))`,
+      return replyWithoutChange(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))`,
     put: `    case 'PrepareEpochFence':`,
     workload: 'ledger',
   },

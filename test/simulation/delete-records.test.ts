@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
@@ -19,7 +19,7 @@ it.each(['leader', 'follower'])('RET-08: deleted records stay deleted when all b
     await createTopics(client, [{ name: at.topic, partitions: 1, replicationFactor: 3 }])
     const producer = new KafkaProducer({}, client)
     for (const value of ['a', 'b', 'c']) await producer.send({ ...at, value })
-    expect(await deleteRecords(client, [{ ...at, beforeOffset: 2 }])).toMatchObject([{ error: 'NONE' }])
+    expect(await deleteRecordsBefore(client, [{ ...at, beforeOffset: 2 }])).toMatchObject([{ error: 'NONE' }])
     const leaderId = (await client.topic(at.topic)).partitions[0]?.leaderId ?? -1
     for (const id of cluster.ids) cluster.crash(id, 'everything')
     for (const id of cluster.ids) cluster.start(id)

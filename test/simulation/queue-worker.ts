@@ -1,7 +1,7 @@
 import { Canceller } from '../../broker-core/client/canceller.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { acquiredRecords } from '../../broker-core/client/share/acquired-records.ts'
-import { ShareMembership, type SharePartition } from '../../broker-core/client/share/share-membership.ts'
+import { ShareMembership, type AssignedSharePartition } from '../../broker-core/client/share/share-membership.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { shareFetch } from '../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
 import { shareAcknowledge } from '../../broker-core/kafka/protocol/messages/79-share-acknowledge.ts'
@@ -36,7 +36,7 @@ interface Hand {
 interface Session {
   readonly client: KafkaClient
   readonly memberId: string
-  readonly at: SharePartition
+  readonly at: AssignedSharePartition
   readonly nodeId: number
   epoch: number
 }
@@ -45,7 +45,7 @@ interface Session {
 export async function work(client: KafkaClient, context: WorkerContext): Promise<never> {
   const { env, random, topic } = context
   const membership = new ShareMembership(client, { groupId: queueGroup, topics: [topic], rackId: null })
-  let assigned: readonly SharePartition[] = []
+  let assigned: readonly AssignedSharePartition[] = []
   membership.run(new Canceller().signal, partitions => (assigned = partitions)).catch(onlyKafkaErrors)
   for (;;) {
     await until(env, () => assigned.length > 0)

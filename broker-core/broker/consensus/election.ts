@@ -9,10 +9,10 @@ import { failureKind, type PeerFailureKind } from './ports.ts'
 import { grantsVote, votedOf } from './quorum-state.ts'
 import {
   clusterMismatch,
-  isForAnother as isWrongNodeError,
-  isMeant as isAddressedToThisNode,
+  isWrongRecipientError,
+  isAddressedToThisNode,
   replicaKeyOf,
-  learnLeader,
+  rememberLeaderAddress,
   metadataPartition,
   onlyPartition,
   partitionAnswer,
@@ -125,10 +125,10 @@ type Verdict = 'granted' | 'rejected' | 'moved' | 'ask-again'
 function readVote(core: Core, voterId: number, response: ResponseOf<typeof vote>): Verdict {
   const partitionResponse = onlyPartition(response.topics)
   // If a different node is at the voter's address, the next request tries another of its addresses.
-  if (isWrongNodeError(response.errorCode) || isWrongNodeError(partitionResponse?.errorCode))
+  if (isWrongRecipientError(response.errorCode) || isWrongRecipientError(partitionResponse?.errorCode))
     core.options.peers.misdirected(voterId)
   if (response.errorCode !== 0 || partitionResponse === undefined) return 'ask-again'
-  learnLeader(core, partitionResponse.leaderId, response.nodeEndpoints)
+  rememberLeaderAddress(core, partitionResponse.leaderId, response.nodeEndpoints)
   if (core.observeEpoch(partitionResponse.leaderEpoch, partitionResponse.leaderId < 0 ? undefined : partitionResponse.leaderId))
     return 'moved'
   if (partitionResponse.errorCode !== 0) return 'ask-again'

@@ -13,8 +13,8 @@ import { bootstrapId, failureKind } from './ports.ts'
 import {
   type FetchedQuorumPartition,
   fetchRequest,
-  isForAnother as isWrongRecipientError,
-  learnLeader as rememberLeaderAddress,
+  isWrongRecipientError,
+  rememberLeaderAddress,
   onlyPartition,
   directoryOnWire,
 } from './replies.ts'

@@ -17,9 +17,9 @@ import {
   type FetchedQuorumPartition,
   fetchFailure,
   fetchResponse,
-  isForAnother,
+  isWrongRecipientError,
   replicaKeyOf,
-  learnLeader,
+  rememberLeaderAddress,
   onlyPartition,
 } from './replies.ts'
 import { isSameVoter, keyText, type ReplicaKey, type Voter, voterKeys, withUpdatedVoter } from './voter-set.ts'
@@ -160,9 +160,10 @@ async function announceEpoch(core: Core, voter: Voter): Promise<void> {
   if (response === undefined || core.stopped) return
   const partitionResponse = onlyPartition(response.topics)
   // If another node has responded at this address, `misdirected` makes the next request try a different one.
-  if (isForAnother(response.errorCode) || isForAnother(partitionResponse?.errorCode)) core.options.peers.misdirected(voter.id)
+  if (isWrongRecipientError(response.errorCode) || isWrongRecipientError(partitionResponse?.errorCode))
+    core.options.peers.misdirected(voter.id)
   if (partitionResponse === undefined) return
-  learnLeader(core, partitionResponse.leaderId, response.nodeEndpoints)
+  rememberLeaderAddress(core, partitionResponse.leaderId, response.nodeEndpoints)
   core.observeEpoch(partitionResponse.leaderEpoch, partitionResponse.leaderId < 0 ? undefined : partitionResponse.leaderId)
 }
 

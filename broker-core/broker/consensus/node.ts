@@ -11,7 +11,14 @@ import { resign } from './resignation.ts'
 import { answerFetch, append, enterLeader, leaveLeader } from './leading.ts'
 import { electionStateOf } from './quorum-state.ts'
 import type { QuorumReport, RaftNode } from './raft-node.ts'
-import { beginResponse, clusterMismatch, endResponse, isMeant, learnOwnAddress, metadataPartition } from './replies.ts'
+import {
+  beginResponse,
+  clusterMismatch,
+  endResponse,
+  isAddressedToThisNode,
+  learnOwnAddress,
+  metadataPartition,
+} from './replies.ts'
 import { answerFetchSnapshot, writeSnapshot } from './snapshots.ts'
 import { addVoter, removeVoter, updateVoter, upgradeKRaftVersion } from './voter-change.ts'
 
@@ -116,7 +123,7 @@ function handleBeginEpoch(core: Core, request: RequestOf<typeof beginQuorumEpoch
   learnOwnAddress(core, requested.leaderId, request.leaderEndpoints)
   core.observeEpoch(requested.leaderEpoch, requested.leaderId)
   // The request may be addressed to this node's previous disk (directory id). It is then rejected, but the node has learned the leader.
-  const isAddressedToThisReplica = isMeant(core, request.voterId, requested.voterDirectoryId)
+  const isAddressedToThisReplica = isAddressedToThisNode(core, request.voterId, requested.voterDirectoryId)
   return beginResponse(core, 'NONE', isAddressedToThisReplica ? 'NONE' : 'INVALID_VOTER_KEY')
 }
 

@@ -47,19 +47,24 @@ export const replicaKeyOf = (id: number, directoryId: string): ReplicaKey => ({
  * Whether a request is addressed to this replica, or to no particular one (a negative id, or a zero directory id). A request with this
  * node's id but another directory id is for a disk that the node no longer has.
  */
-export function isMeant(core: Core, voterId: number, directoryId: string): boolean {
+export function isAddressedToThisNode(core: Core, voterId: number, directoryId: string): boolean {
   const isForThisNode = voterId < 0 || voterId === core.nodeId
   return isForThisNode && (directoryId === zeroUuid || directoryId === core.self.directoryId)
 }
 
 const wrongRecipientErrors: readonly number[] = [errorCode('INVALID_VOTER_KEY'), errorCode('INCONSISTENT_CLUSTER_ID')]
 /** Whether the error shows that a request has reached another node or cluster than the intended one. */
-export const isForAnother = (error: number | undefined): boolean => error !== undefined && wrongRecipientErrors.includes(error)
+export const isWrongRecipientError = (error: number | undefined): boolean =>
+  error !== undefined && wrongRecipientErrors.includes(error)
 
 // The leader's address
 
 /** Remembers the leader's address from another node's response. */
-export function learnLeader(core: Core, leaderId: number, endpoints: readonly (Endpoint & { readonly nodeId: number })[]): void {
+export function rememberLeaderAddress(
+  core: Core,
+  leaderId: number,
+  endpoints: readonly (Endpoint & { readonly nodeId: number })[],
+): void {
   const found = endpoints.find(({ nodeId }) => nodeId === leaderId)
   const isSelfReported = false
   if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, isSelfReported)
@@ -142,7 +147,7 @@ export function beginResponse(
 }
 
 /** Builds the EndQuorumEpoch request with which this node resigns. `candidates` are its preferred successors, best first. */
-export function endRequest(core: Core, candidates: readonly ReplicaKey[]): RequestOf<typeof endQuorumEpoch> {
+export function createEndQuorumEpochRequest(core: Core, candidates: readonly ReplicaKey[]): RequestOf<typeof endQuorumEpoch> {
   const partition = {
     partitionIndex: 0,
     leaderId: core.nodeId,

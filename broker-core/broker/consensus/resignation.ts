@@ -1,5 +1,5 @@
 import type { Core } from './core.ts'
-import { endRequest as createEndQuorumEpochRequest } from './replies.ts'
+import { createEndQuorumEpochRequest } from './replies.ts'
 
 /** How long a resigning leader waits for the responses to its EndQuorumEpoch requests. */
 const resignationMaxMs = 300

@@ -4,7 +4,7 @@ import type { PartitionAssignment, LeadershipPorts } from './partition-types.ts'
 import {
   forgetCaughtUp,
   hasReached,
-  isCaughtUp,
+  isReplicaCaughtUp,
   isOfEarlierLife,
   lowWatermarkOf,
   newProgress,
@@ -124,7 +124,7 @@ export class Leadership {
       logEndOffset,
       this.#isr.maximal,
       this.#progressByFollower,
-      progress => isCaughtUp(progress, logEndOffset, nowMs, this.#ports.replicaLagTimeMaxMs) && this.#isEligible(progress),
+      progress => isReplicaCaughtUp(progress, logEndOffset, nowMs, this.#ports.replicaLagTimeMaxMs) && this.#isEligible(progress),
     )
     if (replicatedOffset <= this.#log.highWatermark) return false
     return this.#log.advanceHighWatermark(replicatedOffset)

@@ -74,7 +74,12 @@ export function forgetCaughtUp(progress: ReplicaProgress): void {
 }
 
 /** REPL-02: the follower is at the leader's end, or was there less than `lagMaxMs` ago. */
-export function isCaughtUp(progress: ReplicaProgress, leaderLogEndOffset: number, nowMs: number, lagMaxMs: number): boolean {
+export function isReplicaCaughtUp(
+  progress: ReplicaProgress,
+  leaderLogEndOffset: number,
+  nowMs: number,
+  lagMaxMs: number,
+): boolean {
   return progress.logEndOffset === leaderLogEndOffset || nowMs - progress.lastCaughtUpMs <= lagMaxMs
 }
 
@@ -87,7 +92,7 @@ export function outOfSync(
   return isr.filter(brokerId => {
     if (brokerId === leader.brokerId) return false
     const progress = progresses.get(brokerId)
-    return progress === undefined || !isCaughtUp(progress, leader.logEndOffset, leader.nowMs, leader.lagMaxMs)
+    return progress === undefined || !isReplicaCaughtUp(progress, leader.logEndOffset, leader.nowMs, leader.lagMaxMs)
   })
 }
 

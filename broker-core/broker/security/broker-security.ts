@@ -15,7 +15,7 @@ import type { BrokerLayers } from '../server/config-layers.ts'
 import type { Dispatch, RequestOrigin } from '../server/dispatch.ts'
 import { authorizerOf, type Authorizer } from './authorizer.ts'
 import { serverIdentity, tlsRules } from './certificates.ts'
-import { delegationTokens, type Tokens } from './delegation-tokens.ts'
+import { createDelegationTokens, type Tokens } from './delegation-tokens.ts'
 import { DynamicConfigWarnings } from './dynamic-config-warnings.ts'
 import { ListenerStores, type ListenerUse } from './listener-stores.ts'
 import { peerCredentials } from './mechanisms.ts'
@@ -124,7 +124,7 @@ class NodeSecurity implements BrokerSecurity {
     this.stores = new ListenerStores({ layers, env, readStoredConfigs, useOf: listener => this.#describeListenerUse(listener) })
     this.configWarnings = new DynamicConfigWarnings(layers, env.logger)
     this.events = securityLog(env.logger, env.clock, traffic)
-    this.tokens = delegationTokens(config, () => layers.image(), env)
+    this.tokens = createDelegationTokens(config, () => layers.image(), env)
   }
 
   /** Whether this node accepts connections on the listener (`isServed`), and whether it connects to it on other nodes (`isDialed`). */

@@ -19,7 +19,11 @@ export interface Tokens extends DelegationTokenRules, TokenGate {
 
 const scramIterations = 4096
 
-export function delegationTokens(config: BrokerConfig, image: () => MetadataImage, env: Pick<Env, 'clock' | 'digest'>): Tokens {
+export function createDelegationTokens(
+  config: BrokerConfig,
+  image: () => MetadataImage,
+  env: Pick<Env, 'clock' | 'digest'>,
+): Tokens {
   const readSecret = () => new TextEncoder().encode(config.given.get('delegation.token.secret.key') ?? '')
   const computeHmac = (tokenId: string) => env.digest.hmac('sha-512', readSecret(), new TextEncoder().encode(tokenId))
   return {

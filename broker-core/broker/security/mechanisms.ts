@@ -2,7 +2,7 @@
 // other. An *exchange* is the sequence of SASL messages of one authentication.
 import type { HashName } from '../../kafka/env/digest.ts'
 import type { Env } from '../../kafka/env/env.ts'
-import { tokenRequesters as tokenRequestingHandlers } from '../../kafka/model/broker-configs/restricted.ts'
+import { tokenRequestingHandlers } from '../../kafka/model/broker-configs/restricted.ts'
 import type { SaslCredentials } from '../../kafka/wire/sasl-client.ts'
 import { ConfigError } from '../config/config-error.ts'
 import type { ListenerSettings } from '../config/listener-settings.ts'

@@ -1,16 +1,16 @@
-import type { OffsetRange } from './runs.ts'
+import type { InclusiveOffsetRange } from './runs.ts'
 
 /** The ways in which a share group member can acknowledge a record (SH-04). The index is the type's code in the protocol. */
 const acknowledgeTypes = ['gap', 'accept', 'release', 'reject', 'renew'] as const
 type AcknowledgeType = (typeof acknowledgeTypes)[number]
 
 /** Consecutive records that a member acknowledges in the same way. */
-export interface Acknowledgement extends OffsetRange {
+export interface Acknowledgement extends InclusiveOffsetRange {
   readonly type: AcknowledgeType
 }
 
 /** A batch as a request carries it. It has either one type code for all its offsets, or one for each. */
-export interface AcknowledgementBatch extends OffsetRange {
+export interface AcknowledgementBatch extends InclusiveOffsetRange {
   readonly acknowledgeTypes: readonly number[]
 }
 

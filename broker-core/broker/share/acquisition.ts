@@ -13,7 +13,7 @@ import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { AbortedRange } from '../storage/partition-log.ts'
 import type { Ledger } from './ledger.ts'
 import { findIsolationEndOffset, isSuspectedPoison } from './poison-isolation.ts'
-import { type Lock, type OffsetRange, type Run, sizeOf } from './runs.ts'
+import { type Lock, type InclusiveOffsetRange, type StateRun, countOffsetsInRange } from './runs.ts'
 
 /** What one fetch may still take. */
 export interface Wanted {
@@ -89,7 +89,7 @@ export class Acquisition {
   get recordsLeft(): number {
     const available = this.#ledger.availableFrom(this.#cursor)
     const recordsLeft = this.#request.records - this.recordCount
-    return Math.min(recordsLeft, available === undefined ? this.#countFreeLocks() : sizeOf(available))
+    return Math.min(recordsLeft, available === undefined ? this.#countFreeLocks() : countOffsetsInRange(available))
   }
 
   #countFreeLocks(): number {
@@ -157,7 +157,7 @@ export class Acquisition {
   }
 
   /** Acquires records of a run that is available again. Returns false if it may take none. */
-  #tryRedeliver(run: Readonly<Run>, firstOffset: number, lastOffsetInBatch: number): boolean {
+  #tryRedeliver(run: Readonly<StateRun>, firstOffset: number, lastOffsetInBatch: number): boolean {
     const { deliveryCountLimit } = this.#limits
     const isIsolating = this.#isolationEndOffset !== Number.POSITIVE_INFINITY
     if (!isIsolating && isSuspectedPoison(run, deliveryCountLimit)) {
@@ -184,19 +184,19 @@ export class Acquisition {
   }
 
   /** Adds the records to `ranges`, and locks them in the ledger. */
-  #lockRange(range: OffsetRange, deliveryCount: number): void {
+  #lockRange(range: InclusiveOffsetRange, deliveryCount: number): void {
     const { firstOffset, lastOffset } = range
     const last = this.ranges.at(-1)
     const isContinuation = last?.deliveryCount === deliveryCount && last.lastOffset + 1 === firstOffset
     if (isContinuation && this.#mayExtend(last)) last.lastOffset = lastOffset
     else this.ranges.push({ firstOffset, lastOffset, deliveryCount })
-    this.recordCount += sizeOf(range)
+    this.recordCount += countOffsetsInRange(range)
     this.#cursor = lastOffset + 1
     this.#ledger.acquire(range, this.lock)
   }
 
-  #mayExtend(range: OffsetRange): boolean {
-    return this.#request.isStrict || sizeOf(range) < this.#request.batchSize
+  #mayExtend(range: InclusiveOffsetRange): boolean {
+    return this.#request.isStrict || countOffsetsInRange(range) < this.#request.batchSize
   }
 }
 

@@ -1,10 +1,10 @@
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { DroppedRecords, WorkerCounts } from '../../kafka/model/records-in-flight.ts'
 import type { DeliveryOutcome } from './ledger.ts'
-import { type OffsetRange, sizeOf } from './runs.ts'
+import { type InclusiveOffsetRange, countOffsetsInRange } from './runs.ts'
 
 /** A member of a share group. */
-export interface Worker {
+export interface ShareMemberIdentity {
   readonly memberId: string
   readonly clientId: string
 }
@@ -25,7 +25,7 @@ export class ShareActivityLog {
   readonly #dropped: Dropped[] = []
 
   /** Counts records that were delivered to a member, or whose acknowledgement failed because the member no longer held them. */
-  count({ memberId, clientId }: Worker, counter: 'delivered' | 'refused', recordCount: number): void {
+  count({ memberId, clientId }: ShareMemberIdentity, counter: 'delivered' | 'refused', recordCount: number): void {
     const zeroCounts = { memberId, clientId, delivered: 0, accepted: 0, released: 0, rejected: 0, expired: 0, refused: 0 }
     const counts = this.#countsByMember.get(memberId) ?? zeroCounts
     counts[counter] += recordCount
@@ -36,7 +36,7 @@ export class ShareActivityLog {
   ended(outcome: DeliveryOutcome, atMs: number): void {
     const { firstOffset, lastOffset, deliveryCount, memberId, how, state } = outcome
     const counts = this.#countsByMember.get(memberId)
-    if (counts !== undefined) counts[how] += sizeOf(outcome)
+    if (counts !== undefined) counts[how] += countOffsetsInRange(outcome)
     const willBeRedelivered = state === 'available'
     if (how === 'accepted' || willBeRedelivered) return
     // Records are `archiving` while they are being written to the group's dead-letter topic.
@@ -46,7 +46,7 @@ export class ShareActivityLog {
   }
 
   /** Notes whether dropped records could be written to the dead-letter topic. */
-  deadLettersEnded({ firstOffset, lastOffset }: OffsetRange, result: 'written' | 'lost'): void {
+  deadLettersEnded({ firstOffset, lastOffset }: InclusiveOffsetRange, result: 'written' | 'lost'): void {
     for (const dropped of this.#dropped) {
       if (dropped.firstOffset <= lastOffset && dropped.lastOffset >= firstOffset) dropped.deadLetter = result
     }

@@ -6,7 +6,7 @@ import type { WatchList } from '../replication/delayed/watch-list.ts'
 import type { ShareActivityLog } from './activity-log.ts'
 import type { DeadLetters, GivenUp } from './dead-letter-port.ts'
 import type { Ledger } from './ledger.ts'
-import { type OffsetRange, rangesFrom, rangesUpTo, type Run } from './runs.ts'
+import { type InclusiveOffsetRange, rangesFrom, rangesUpTo, type StateRun } from './runs.ts'
 
 interface ArchiverOptions {
   /** `changed` wakes the fetches that are waiting for records of this partition. */
@@ -33,7 +33,7 @@ export class DeadLetterArchiver {
    * Archives the records of the given runs, unless an earlier call is still in progress. Their `archiving` state must already be stored at
    * the share coordinator, so that a new leader can finish the work.
    */
-  async archive(runs: readonly Readonly<Run>[]): Promise<void> {
+  async archive(runs: readonly Readonly<StateRun>[]): Promise<void> {
     if (this.#isBusy) return
     this.#isBusy = true
     const { onFailed, onFinished, partition, ports } = this.#options
@@ -66,7 +66,7 @@ export class DeadLetterArchiver {
   }
 
   /** Records are `lost` if they can never be written to the dead-letter topic. They are archived anyway. */
-  #markArchived(range: OffsetRange, result: 'written' | 'lost'): void {
+  #markArchived(range: InclusiveOffsetRange, result: 'written' | 'lost'): void {
     const { history, ledger, partition } = this.#options
     ledger.archive(range)
     history.deadLettersEnded(range, result)

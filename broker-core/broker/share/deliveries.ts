@@ -15,10 +15,10 @@ import type { Acknowledgement } from './acknowledgements.ts'
 import { Acquisition, nextAcquirable, type Wanted } from './acquisition.ts'
 import { DeadLetterArchiver } from './dead-letter-archiver.ts'
 import type { DeadLetters } from './dead-letter-port.ts'
-import type { ShareActivityLog, Worker as ShareMember } from './activity-log.ts'
+import type { ShareActivityLog, ShareMemberIdentity } from './activity-log.ts'
 import type { DeliveryRules, Ledger, DeliveryOutcome } from './ledger.ts'
 import { LockTimer } from './lock-timer.ts'
-import { type Lock, sizeOf } from './runs.ts'
+import { type Lock, countOffsetsInRange } from './runs.ts'
 import type { ShareSettings } from './settings.ts'
 import type { ShareLog } from './share-log.ts'
 import { ShareStateWriter } from './share-state-writer.ts'
@@ -154,7 +154,7 @@ export class Deliveries {
   }
 
   /** Called when the acquired records are sent to the member. Their lock timeout starts now. */
-  handOver({ lock, recordCount }: Acquisition, member: ShareMember): void {
+  handOver({ lock, recordCount }: Acquisition, member: ShareMemberIdentity): void {
     this.#startLockTimeout(lock)
     this.history.count(member, 'delivered', recordCount)
   }
@@ -166,13 +166,13 @@ export class Deliveries {
   }
 
   /** Applies all of the acknowledgements or none of them, and resolves once the new state is stored (SH-04). */
-  async acknowledge(member: ShareMember, acknowledgements: readonly Acknowledgement[]): Promise<AcknowledgeResult> {
+  async acknowledge(member: ShareMemberIdentity, acknowledgements: readonly Acknowledgement[]): Promise<AcknowledgeResult> {
     const hasRenewal = acknowledgements.some(({ type }) => type === 'renew')
     if (hasRenewal && !this.settings.mayRenew)
       return { error: 'INVALID_RECORD_STATE', message: 'This group does not allow renewals (share.renew.acknowledge.enable).' }
     const rejection = this.ledger.refusalOf(member.memberId, acknowledgements)
     if (rejection !== undefined) {
-      const recordCount = acknowledgements.reduce((sum, range) => sum + sizeOf(range), 0)
+      const recordCount = acknowledgements.reduce((sum, range) => sum + countOffsetsInRange(range), 0)
       if (rejection.error === 'INVALID_RECORD_STATE') this.history.count(member, 'refused', recordCount)
       return rejection
     }

@@ -8,7 +8,7 @@
 import type { RecordState } from '../../kafka/model/records-in-flight.ts'
 import type { StoredShareState } from '../coordinator/share-state/store.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
-import { type Lock, type OffsetRange, type Run, Runs } from './runs.ts'
+import { type Lock, type InclusiveOffsetRange, type StateRun, Runs } from './runs.ts'
 import { buildStoredRunsChange, type StoredRunsChange, toRestoredState } from './stored-runs.ts'
 
 /** What a group does with records that are released or rejected, or whose lock expires. */
@@ -18,7 +18,7 @@ export interface DeliveryRules {
 }
 
 /** How the delivery of some records has ended. */
-export interface DeliveryOutcome extends OffsetRange {
+export interface DeliveryOutcome extends InclusiveOffsetRange {
   readonly memberId: string
   readonly deliveryCount: number
   readonly how: 'accepted' | 'released' | 'rejected' | 'expired'
@@ -45,10 +45,11 @@ const notHeldReasons: Readonly<Record<RecordState, string>> = {
 const hasTimeoutStarted = (lock: Lock): boolean => lock.endMs !== Number.POSITIVE_INFINITY
 
 /** A member holds records only once they have been sent to it. */
-const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.memberId === memberId && hasTimeoutStarted(lock)
+const isHeldBy = (memberId: string, { lock }: Readonly<StateRun>): boolean =>
+  lock?.memberId === memberId && hasTimeoutStarted(lock)
 
 /** Whether the offsets were archived without a delivery, because they have no record to deliver. */
-const isGap = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
+const isGap = ({ state, deliveryCount }: Readonly<StateRun>): boolean => state === 'archived' && deliveryCount === 0
 
 /** SH-14: returns the state of records whose delivery has ended. */
 function stateAfter(how: DeliveryOutcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
@@ -64,7 +65,7 @@ export class Ledger {
    * An *in-flight batch* is a range of records that were first acquired together. The caller uses it to redeliver records that keep
    * failing in ever smaller parts (SH-18). The batches are in offset order.
    */
-  readonly #inFlightBatches: OffsetRange[] = []
+  readonly #inFlightBatches: InclusiveOffsetRange[] = []
   /** The range of offsets whose changes have not been written to the share coordinator yet. Without changes, it is Infinity to -1. */
   #unstoredFrom = Number.POSITIVE_INFINITY
   #unstoredTo = -1
@@ -91,7 +92,7 @@ export class Ledger {
   get endOffset(): number {
     return this.#runs.endOffset
   }
-  get runs(): readonly Readonly<Run>[] {
+  get runs(): readonly Readonly<StateRun>[] {
     return this.#runs.all
   }
   get hasUnstored(): boolean {
@@ -99,7 +100,7 @@ export class Ledger {
   }
 
   /** The first available run that ends at or after `offset`; undefined when only new records are left. */
-  availableFrom(offset: number): Readonly<Run> | undefined {
+  availableFrom(offset: number): Readonly<StateRun> | undefined {
     const { all } = this.#runs
     for (let index = this.#runs.indexOf(offset); index < all.length; index++) {
       if (all[index]!.state === 'available') return all[index]
@@ -108,18 +109,18 @@ export class Ledger {
   }
 
   /** Adds an in-flight batch, and drops those before the start offset. The caller may extend it until the next one is added. */
-  addInFlightBatch(batch: OffsetRange): void {
+  addInFlightBatch(batch: InclusiveOffsetRange): void {
     const batches = this.#inFlightBatches
     while (batches.length > 0 && batches[0]!.lastOffset < this.startOffset) batches.shift()
     batches.push(batch)
   }
 
-  findInFlightBatch(offset: number): OffsetRange | undefined {
+  findInFlightBatch(offset: number): InclusiveOffsetRange | undefined {
     return this.#inFlightBatches.find(({ lastOffset }) => lastOffset >= offset)
   }
 
   /** Locks the records for a delivery. They must either be available, or be new and begin at the end offset. */
-  acquire(range: OffsetRange, lock: Lock): void {
+  acquire(range: InclusiveOffsetRange, lock: Lock): void {
     const areNew = range.firstOffset >= this.endOffset
     if (areNew) return this.#runs.append(range.lastOffset, 'acquired', 1, lock)
     this.#runs.change(range, run => {
@@ -142,7 +143,7 @@ export class Ledger {
   }
 
   /** Archives aborted or deleted records (SH-06, SH-19), except those that a member has acquired. The range may exceed the end offset. */
-  skip(range: OffsetRange): void {
+  skip(range: InclusiveOffsetRange): void {
     this.#runs.change(range, run => {
       if (run.state === 'available') run.state = 'archived'
     })
@@ -173,7 +174,7 @@ export class Ledger {
     return undefined
   }
 
-  #findAcknowledgementError(memberId: string, range: OffsetRange): AcknowledgeRefusal | undefined {
+  #findAcknowledgementError(memberId: string, range: InclusiveOffsetRange): AcknowledgeRefusal | undefined {
     if (range.lastOffset >= this.endOffset) {
       const hasRecordsInFlight = this.runs.length > 0
       const error = hasRecordsInFlight ? 'INVALID_REQUEST' : 'INVALID_RECORD_STATE'
@@ -223,12 +224,12 @@ export class Ledger {
   }
 
   /** Whether all records of the range are still waiting for the dead-letter topic. */
-  isArchiving(range: OffsetRange): boolean {
+  isArchiving(range: InclusiveOffsetRange): boolean {
     return range.firstOffset >= this.startOffset && this.#runs.overlapping(range).every(({ state }) => state === 'archiving')
   }
 
   /** SH-07: archives records once writing them to the dead-letter topic has succeeded, or has failed for good. */
-  archive(range: OffsetRange): void {
+  archive(range: InclusiveOffsetRange): void {
     this.#runs.change(range, run => {
       if (run.state === 'archiving') this.#unlock(run, 'archived')
     })
@@ -252,13 +253,13 @@ export class Ledger {
   }
 
   /** Applies `change` to each acquired run whose lock matches. */
-  #changeLocked(matchesLock: (lock: Lock) => boolean, change: (run: Run) => void): void {
+  #changeLocked(matchesLock: (lock: Lock) => boolean, change: (run: StateRun) => void): void {
     this.#runs.change({ firstOffset: this.startOffset, lastOffset: this.endOffset - 1 }, run => {
       if (run.lock !== undefined && matchesLock(run.lock)) change(run)
     })
   }
 
-  #endDelivery(run: Run, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome {
+  #endDelivery(run: StateRun, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome {
     const { firstOffset, lastOffset, deliveryCount } = run
     const memberId = run.lock?.memberId ?? ''
     const state = stateAfter(how, deliveryCount, rules)
@@ -268,14 +269,14 @@ export class Ledger {
   }
 
   /** Gives a run its new state, without a lock, and marks it to be stored. */
-  #unlock(run: Run, state: RecordState): void {
+  #unlock(run: StateRun, state: RecordState): void {
     run.state = state
     run.lock = undefined
     run.cause = undefined
     this.#markUnstored(run)
   }
 
-  #markUnstored({ firstOffset, lastOffset }: OffsetRange): void {
+  #markUnstored({ firstOffset, lastOffset }: InclusiveOffsetRange): void {
     this.#unstoredFrom = Math.min(this.#unstoredFrom, firstOffset)
     this.#unstoredTo = Math.max(this.#unstoredTo, lastOffset)
   }

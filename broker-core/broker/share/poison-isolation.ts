@@ -2,10 +2,10 @@
 // (SH-18). Records that have used up half of their deliveries are *suspects*, and are redelivered in ever smaller parts.
 // Example: 100 records were first acquired together, the delivery limit is 6, and every delivery fails. The first three deliveries have all
 // 100 records. The fourth has 50, the fifth has 25, and the last one has a single record.
-import { type OffsetRange, sizeOf } from './runs.ts'
+import { type InclusiveOffsetRange, countOffsetsInRange } from './runs.ts'
 
 /** Consecutive records that are available again, after `deliveryCount` deliveries. */
-interface FailedRecords extends OffsetRange {
+interface FailedRecords extends InclusiveOffsetRange {
   readonly deliveryCount: number
 }
 
@@ -27,11 +27,11 @@ export function isSuspectedPoison({ deliveryCount }: FailedRecords, deliveryCoun
 export function findIsolationEndOffset(
   suspects: FailedRecords,
   firstOffset: number,
-  inFlightBatch: OffsetRange,
+  inFlightBatch: InclusiveOffsetRange,
   deliveryCountLimit: number,
 ): number {
   const isLastDelivery = suspects.deliveryCount >= deliveryCountLimit - 1
   const halvings = suspects.deliveryCount - computeSuspectDeliveryCount(deliveryCountLimit) + 1
-  const recordCount = isLastDelivery ? 1 : Math.max(1, sizeOf(inFlightBatch) >> halvings)
+  const recordCount = isLastDelivery ? 1 : Math.max(1, countOffsetsInRange(inFlightBatch) >> halvings)
   return Math.min(firstOffset + recordCount, suspects.lastOffset + 1, inFlightBatch.lastOffset + 1)
 }

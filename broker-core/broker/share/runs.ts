@@ -13,7 +13,7 @@ export interface Lock {
 }
 
 /** Consecutive records with the same state, delivery count, lock and cause. */
-export interface Run {
+export interface StateRun {
   firstOffset: number
   lastOffset: number
   state: RecordState
@@ -24,33 +24,33 @@ export interface Run {
   cause: GivenUp['cause'] | undefined
 }
 
-export interface OffsetRange {
+export interface InclusiveOffsetRange {
   readonly firstOffset: number
   readonly lastOffset: number
 }
 
-export const sizeOf = ({ firstOffset, lastOffset }: OffsetRange): number => lastOffset - firstOffset + 1
+export const countOffsetsInRange = ({ firstOffset, lastOffset }: InclusiveOffsetRange): number => lastOffset - firstOffset + 1
 
 /** Returns the parts of the ranges at or after `offset`. */
-export const rangesFrom = <Range extends OffsetRange>(ranges: readonly Range[], offset: number): Range[] =>
+export const rangesFrom = <Range extends InclusiveOffsetRange>(ranges: readonly Range[], offset: number): Range[] =>
   ranges
     .filter(range => range.lastOffset >= offset)
     .map(range => ({ ...range, firstOffset: Math.max(range.firstOffset, offset) }))
 
 /** Returns the parts of the ranges at or before `offset`. */
-export const rangesUpTo = (ranges: readonly OffsetRange[], offset: number): OffsetRange[] =>
+export const rangesUpTo = (ranges: readonly InclusiveOffsetRange[], offset: number): InclusiveOffsetRange[] =>
   ranges
     .filter(range => range.firstOffset <= offset)
     .map(({ firstOffset, lastOffset }) => ({ firstOffset, lastOffset: Math.min(lastOffset, offset) }))
 
-export const isDone = ({ state }: Pick<Run, 'state'>): boolean => state === 'acknowledged' || state === 'archived'
+export const isDone = ({ state }: Pick<StateRun, 'state'>): boolean => state === 'acknowledged' || state === 'archived'
 
-const canMerge = (one: Run, other: Run): boolean =>
+const canMerge = (one: StateRun, other: StateRun): boolean =>
   one.state === other.state && one.deliveryCount === other.deliveryCount && one.lock === other.lock && one.cause === other.cause
 
 /** A sorted list of runs that covers `startOffset` to `endOffset` without gaps. Adjacent runs with the same state are always merged. */
 export class Runs {
-  readonly #runs: Run[] = []
+  readonly #runs: StateRun[] = []
   #startOffset: number
 
   constructor(startOffset: number) {
@@ -64,7 +64,7 @@ export class Runs {
     const last = this.#runs.at(-1)
     return last === undefined ? this.#startOffset : last.lastOffset + 1
   }
-  get all(): readonly Readonly<Run>[] {
+  get all(): readonly Readonly<StateRun>[] {
     return this.#runs
   }
 
@@ -81,7 +81,7 @@ export class Runs {
   }
 
   /** Returns the runs that overlap the range. They are not trimmed to it. */
-  overlapping({ firstOffset, lastOffset }: OffsetRange): readonly Readonly<Run>[] {
+  overlapping({ firstOffset, lastOffset }: InclusiveOffsetRange): readonly Readonly<StateRun>[] {
     return this.#runs.slice(this.indexOf(firstOffset), this.indexOf(lastOffset) + 1).filter(run => run.firstOffset <= lastOffset)
   }
 
@@ -92,13 +92,13 @@ export class Runs {
     const last = this.#runs.at(-1)
     // A run only starts out as `archiving` when it is loaded from the stored state, which does not include the cause.
     const cause = state === 'archiving' ? 'unknown' : undefined
-    const run: Run = { firstOffset, lastOffset, state, deliveryCount, lock, cause }
+    const run: StateRun = { firstOffset, lastOffset, state, deliveryCount, lock, cause }
     if (last !== undefined && canMerge(last, run)) last.lastOffset = lastOffset
     else this.#runs.push(run)
   }
 
   /** Splits the runs at both ends of the range, and calls `change` for each run inside it. `change` must not modify the offsets. */
-  change({ firstOffset, lastOffset }: OffsetRange, change: (run: Run) => void): void {
+  change({ firstOffset, lastOffset }: InclusiveOffsetRange, change: (run: StateRun) => void): void {
     const from = this.#splitAt(firstOffset)
     const to = this.#splitAt(lastOffset + 1)
     for (let index = from; index < to; index++) change(this.#runs[index]!)

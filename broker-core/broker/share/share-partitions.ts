@@ -3,7 +3,7 @@ import type { InFlightQuestion, PartitionInFlight, RecordRun } from '../../kafka
 import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Deliveries, SharePorts } from './deliveries.ts'
-import { isDone, type Run } from './runs.ts'
+import { isDone, type StateRun } from './runs.ts'
 import { SharePartition } from './share-partition.ts'
 
 /**
@@ -126,7 +126,7 @@ function toPartitionView(
   }
 }
 
-function toRunView({ deliveryCount, firstOffset, lastOffset, lock, state }: Readonly<Run>, nowMs: number): RecordRun {
+function toRunView({ deliveryCount, firstOffset, lastOffset, lock, state }: Readonly<StateRun>, nowMs: number): RecordRun {
   if (lock === undefined) return { firstOffset, lastOffset, state, deliveryCount }
   // A lock only gets its deadline when the records are sent. Until then, they are shown as available, and the delivery is not counted.
   if (lock.endMs === Number.POSITIVE_INFINITY)

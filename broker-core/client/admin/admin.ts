@@ -4,8 +4,8 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { checkLocalBrokers, describeCluster } from './cluster.ts'
 import { alterConfigs, describeConfigs } from './configs.ts'
-import { deleteRecords } from './delete-records.ts'
-import { describeGroup, type GroupDescription as InternalGroupDescription } from './describe-group.ts'
+import { deleteRecordsBefore } from './delete-records.ts'
+import { describeGroup, type GroupDetails } from './describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from './group-offsets.ts'
 import { deleteGroups, type ListedGroup, listGroups } from './groups.ts'
 import type { IsolationLevel } from './offsets.ts'
@@ -223,7 +223,7 @@ export class KafkaAdmin {
   /** Deletes all records before these offsets. -1 deletes all records. */
   async deleteRecords(before: readonly PartitionOffset[]): Promise<void> {
     const requested = before.map(({ topic, partition, offset }) => ({ topic, partition, beforeOffset: offset }))
-    const results = await deleteRecords(this.#client, requested)
+    const results = await deleteRecordsBefore(this.#client, requested)
     throwFirstError(results, ({ topic, partition }) => ({ topic, partition }))
   }
 
@@ -237,7 +237,7 @@ function toErrorContext({ type, name }: ConfigResource): ErrorContext {
   return type === 'group' ? { group: name } : { broker: `broker ${name}` }
 }
 
-const toGroupDescription = (groupId: string, { state, assignor, members }: InternalGroupDescription): GroupDescription => ({
+const toGroupDescription = (groupId: string, { state, assignor, members }: GroupDetails): GroupDescription => ({
   groupId,
   state,
   assignor,

@@ -19,7 +19,7 @@ export interface RecordsDeleted extends TopicPartition, Outcome {
 const responseGraceMs = 5_000
 
 /** Deletes records by moving the start of each partition forward. Cannot be undone. */
-export function deleteRecords(
+export function deleteRecordsBefore(
   client: KafkaClient,
   partitions: readonly RecordsToDelete[],
   options: RetryOptions = {},

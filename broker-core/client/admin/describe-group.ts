@@ -35,7 +35,7 @@ export interface DescribedGroupMember {
   readonly restoring?: readonly TopicPartition[]
 }
 
-export interface GroupDescription {
+export interface GroupDetails {
   readonly groupId: string
   readonly type: GroupType
   readonly state: string
@@ -65,7 +65,7 @@ export async function describeGroup(
   client: KafkaClient,
   groupId: string,
   options: RetryOptions & { readonly type?: GroupType } = {},
-): Promise<GroupDescription> {
+): Promise<GroupDetails> {
   const typeErrors: KafkaClientError[] = []
   for (const type of orderTypesToTry(options.type)) {
     try {
@@ -94,7 +94,7 @@ function orderTypesToTry(expectedType: GroupType = 'unknown'): readonly KnownGro
 export async function describeListedGroups(
   client: KafkaClient,
   groups: readonly ListedGroup[],
-): Promise<ReadonlyMap<string, GroupDescription>> {
+): Promise<ReadonlyMap<string, GroupDetails>> {
   const batches = groupedBy(groups, it => `${it.coordinatorId} ${it.type}`)
   const requests = [...batches.values()].map(async batch => await describeBatch(client, batch).catch(() => []))
   const described = (await Promise.all(requests)).flat()
@@ -102,7 +102,7 @@ export async function describeListedGroups(
 }
 
 /** All groups of the batch have the same coordinator and type. */
-async function describeBatch(client: KafkaClient, batch: readonly ListedGroup[]): Promise<GroupDescription[]> {
+async function describeBatch(client: KafkaClient, batch: readonly ListedGroup[]): Promise<GroupDetails[]> {
   const { coordinatorId, type } = batch[0] as ListedGroup
   const groupIds = batch.map(it => it.groupId)
   const destination = { to: 'broker', nodeId: coordinatorId } as const
@@ -133,14 +133,14 @@ function requireGroup<Group extends { readonly errorCode: number; readonly error
   return group as Group
 }
 
-async function describeConsumer(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
+async function describeConsumer(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDetails> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(consumerGroupDescribe, body, coordinatorOf(groupId), signalOf(options))
   const group = requireGroup(reply.groups, { api: consumerGroupDescribe.name, group: groupId })
   return toGroupDescription('consumer', group, await client.coordinator('group', groupId))
 }
 
-async function describeShare(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
+async function describeShare(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDetails> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(shareGroupDescribe, body, coordinatorOf(groupId), signalOf(options))
   const group = requireGroup(reply.groups, { api: shareGroupDescribe.name, group: groupId })
@@ -153,7 +153,7 @@ type ConsumerOrShareGroup =
 type MemberAssignment = ConsumerOrShareGroup['members'][number]['assignment']
 
 /** Members of share groups have no instance id, subscribed pattern or target assignment. Those fields become null. */
-function toGroupDescription(type: 'consumer' | 'share', group: ConsumerOrShareGroup, coordinatorId: number): GroupDescription {
+function toGroupDescription(type: 'consumer' | 'share', group: ConsumerOrShareGroup, coordinatorId: number): GroupDetails {
   return {
     groupId: group.groupId,
     type,
@@ -183,7 +183,7 @@ const listAssignedPartitions = (assignment: MemberAssignment): readonly TopicPar
     partitions.map(partition => ({ topic: topicName, partition })),
   )
 
-async function describeStreams(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
+async function describeStreams(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDetails> {
   const group = await streamsGroupOf(client, groupId, options)
   const subscribedTopics = [...new Set((group.topology?.subtopologies ?? []).flatMap(listInputTopics))]
   // Members are assigned tasks, not partitions. Converting tasks to partitions can require the partition counts of some input topics.
@@ -216,7 +216,7 @@ async function describeStreams(client: KafkaClient, groupId: string, options: Re
   }
 }
 
-async function describeClassic(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
+async function describeClassic(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDetails> {
   const body = { groups: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(describeGroups, body, coordinatorOf(groupId), signalOf(options))
   const group = requireGroup(reply.groups, { api: describeGroups.name, group: groupId })
@@ -225,7 +225,7 @@ async function describeClassic(client: KafkaClient, groupId: string, options: Re
 
 type ClassicGroup = ResponseOf<typeof describeGroups>['groups'][number]
 
-function toClassicDescription(group: ClassicGroup, coordinatorId: number): GroupDescription {
+function toClassicDescription(group: ClassicGroup, coordinatorId: number): GroupDetails {
   return {
     groupId: group.groupId,
     type: 'classic',

@@ -5,9 +5,9 @@ import { throwOnError } from '../client-error.ts'
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
 
-export type StreamsGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
-export type StreamsTasks = StreamsGroup['members'][number]['assignment']
-export type TopologyDescription = NonNullable<StreamsGroup['topologyDescription']>
+export type DescribedStreamsGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
+export type StreamsTasks = DescribedStreamsGroup['members'][number]['assignment']
+export type TopologyDescription = NonNullable<DescribedStreamsGroup['topologyDescription']>
 
 /**
  * Describes a streams group (KIP-1071), without retrying. Throws GROUP_ID_NOT_FOUND for a group of another type. With
@@ -17,7 +17,7 @@ export async function streamsGroupOf(
   client: KafkaClient,
   groupId: string,
   options: RetryOptions & { readonly includeTopologyDescription?: boolean } = {},
-): Promise<StreamsGroup> {
+): Promise<DescribedStreamsGroup> {
   const body = (version: number) => ({
     ...streamsGroupDescribe.request.zero,
     groupIds: [groupId],
@@ -26,12 +26,12 @@ export async function streamsGroupOf(
   const reply = await client.send(streamsGroupDescribe, body, { to: 'coordinator', of: 'group', key: groupId }, signalOf(options))
   const [group] = reply.groups
   throwOnError(group?.errorCode ?? -1, { api: streamsGroupDescribe.name, group: groupId }, group?.errorMessage)
-  return group as StreamsGroup
+  return group as DescribedStreamsGroup
 }
 
 /** Returns the member's active tasks that are still restoring their state: their changelog offset is below its end offset. */
 export function findRestoringTasks(
-  member: Pick<StreamsGroup['members'][number], 'assignment' | 'taskOffsets' | 'taskEndOffsets'>,
+  member: Pick<DescribedStreamsGroup['members'][number], 'assignment' | 'taskOffsets' | 'taskEndOffsets'>,
 ): Pick<StreamsTasks, 'activeTasks'> {
   const indexByTaskId = (taskOffsets: typeof member.taskOffsets) =>
     new Map(taskOffsets.map(it => [`${it.subtopologyId}_${it.partition}`, it.offset]))
@@ -53,7 +53,7 @@ export function findRestoringTasks(
 
 /** Returns the partitions that the active tasks consume. Task `0_3` consumes partition 3 of each source topic of subtopology 0. */
 export function partitionsOfTasks(
-  { topology }: StreamsGroup,
+  { topology }: DescribedStreamsGroup,
   { activeTasks }: Pick<StreamsTasks, 'activeTasks'>,
 ): readonly TopicPartition[] {
   return activeTasks.flatMap(({ subtopologyId, partitions }) => {

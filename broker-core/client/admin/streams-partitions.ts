@@ -5,7 +5,7 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { listInputTopics } from '../../kafka/protocol/streams-group-parts.ts'
 import type { ClusterMetadata } from '../metadata/cluster-metadata.ts'
-import { findRestoringTasks, partitionsOfTasks, type StreamsGroup, type StreamsTasks } from './streams-group.ts'
+import { findRestoringTasks, partitionsOfTasks, type DescribedStreamsGroup, type StreamsTasks } from './streams-group.ts'
 
 interface MemberPartitions {
   readonly assignment: readonly TopicPartition[]
@@ -16,7 +16,7 @@ interface MemberPartitions {
 }
 
 /** Returns the topics whose partition count is needed: the inputs of subtopologies that have more than one. */
-export function listTopicsToCount(group: StreamsGroup): readonly string[] {
+export function listTopicsToCount(group: DescribedStreamsGroup): readonly string[] {
   if (group.members.length === 0) return []
   const inputsBySubtopology = (group.topology?.subtopologies ?? []).map(listInputTopics)
   return [...new Set(inputsBySubtopology.filter(inputs => inputs.length > 1).flat())]
@@ -34,8 +34,8 @@ export function readKnownPartitionCounts(topics: readonly string[], cluster: Clu
 
 /** If a topic is not in `partitionCounts`, all of its partitions are assumed to exist. */
 export function findStreamsMemberPartitions(
-  group: StreamsGroup,
-  member: StreamsGroup['members'][number],
+  group: DescribedStreamsGroup,
+  member: DescribedStreamsGroup['members'][number],
   partitionCounts: ReadonlyMap<string, number>,
 ): MemberPartitions {
   const listPartitions = (tasks: Pick<StreamsTasks, 'activeTasks'>): readonly TopicPartition[] =>

@@ -1,5 +1,5 @@
 import type { Endpoint } from '../../kafka/env/network.ts'
-import { newestFirstVersion as preferredVersion } from '../../kafka/wire/api-ranges.ts'
+import { preferredApiVersionsVersion } from '../../kafka/wire/api-ranges.ts'
 import { ClosedAtFirstRequest } from '../../kafka/wire/connection-errors.ts'
 import { type ConnectionOptions, openConnection, type OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 import type { ClientEnv, ClientOptions } from '../client-options.ts'
@@ -8,7 +8,7 @@ import type { ClientEnv, ClientOptions } from '../client-options.ts'
  * Every connection begins with an ApiVersions request, and these are its versions to try in turn. Most brokers respond to an unknown
  * version with the one that they support, but Azure Event Hubs just closes the connection.
  */
-const versionsToTry = [preferredVersion, 3, 0]
+const versionsToTry = [preferredApiVersionsVersion, 3, 0]
 
 /** A fallback to an older version expires after this time, because the broker may only have been shutting down. */
 const fallbackDurationMs = 600_000
@@ -27,7 +27,7 @@ export function brokerOpener(
   let fallback: { readonly version: number; readonly untilMs: number } | undefined
   const chooseHighestVersion = (): number => {
     const nowMs = env.clock.monotonicMs()
-    return fallback !== undefined && nowMs <= fallback.untilMs ? fallback.version : preferredVersion
+    return fallback !== undefined && nowMs <= fallback.untilMs ? fallback.version : preferredApiVersionsVersion
   }
   return async endpoint => {
     const credentials = typeof sasl === 'function' ? sasl() : sasl

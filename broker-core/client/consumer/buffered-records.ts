@@ -4,7 +4,7 @@
 // end of the list. Example: if `orders-0` alone fills this poll, the next poll starts with `orders-1`.
 import type { ConsumerRecord, PolledBatches } from './consumer-types.ts'
 import type { RecordFormat } from './partition-records.ts'
-import type { Positions, Reading as PartitionState } from './positions.ts'
+import type { Positions, PartitionFetchState } from './positions.ts'
 
 /** Removes and returns up to `max` records, from the partitions that are not paused. */
 export function takeBufferedRecords<K, V>(positions: Positions, max: number, format: RecordFormat<K, V>): ConsumerRecord<K, V>[] {
@@ -20,7 +20,7 @@ export function takeBufferedRecords<K, V>(positions: Positions, max: number, for
 
 /** Appends one partition's records to `records`, until that list has `max` entries or the partition has no more. */
 function takeFromPartition<K, V>(
-  partitionState: PartitionState,
+  partitionState: PartitionFetchState,
   records: ConsumerRecord<K, V>[],
   max: number,
   format: RecordFormat<K, V>,

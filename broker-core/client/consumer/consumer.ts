@@ -18,7 +18,7 @@ import { offsetsAt } from './offsets-at.ts'
 import type { RecordFormat } from './partition-records.ts'
 import { Polls } from './polls.ts'
 import { PositionFinder } from './position-finder.ts'
-import { Positions, type Reading as PartitionState } from './positions.ts'
+import { Positions, type PartitionFetchState } from './positions.ts'
 import { committedOf } from './start-positions.ts'
 import type { TopicPattern } from './subscription.ts'
 
@@ -254,7 +254,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     return this.#requireAssigned(topicPartition).position
   }
 
-  #requireAssigned(topicPartition: TopicPartition): PartitionState {
+  #requireAssigned(topicPartition: TopicPartition): PartitionFetchState {
     const partitionState = this.#positions.find(topicPartition)
     if (partitionState !== undefined) return partitionState
     throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', topicPartition, 'The partition is not assigned to this consumer.')

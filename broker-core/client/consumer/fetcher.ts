@@ -15,7 +15,7 @@ import { TopicLeaders } from '../topic-leaders.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
 import { FetchSlots } from './fetch-slots.ts'
 import { PartitionRecords } from './partition-records.ts'
-import type { Positions, Reading as PartitionState } from './positions.ts'
+import type { Positions, PartitionFetchState } from './positions.ts'
 
 export interface FetcherSettings {
   readonly isolation: IsolationLevel
@@ -42,7 +42,7 @@ export interface FetcherCallbacks {
   /** New records have arrived. */
   readonly fetched: () => void
   /** The position is before the start or after the end of the log. */
-  readonly outOfRange: (state: PartitionState) => void
+  readonly outOfRange: (state: PartitionFetchState) => void
   /** A permanent error. */
   readonly onError: (error: KafkaClientError) => void
 }
@@ -95,7 +95,7 @@ export class Fetcher {
   fetch(): void {
     if (this.#cancel.signal.aborted) return
     const nowMs = this.#client.env.clock.monotonicMs()
-    const statesByBroker = new Map<number, PartitionState[]>()
+    const statesByBroker = new Map<number, PartitionFetchState[]>()
     let needsRetry = false
     for (const state of this.#positions.all()) {
       if (!needsRecords(state)) continue
@@ -110,14 +110,14 @@ export class Fetcher {
   }
 
   /** Returns the preferred read replica if there is a usable one, and otherwise the leader. Undefined if the leader is unknown. */
-  #chooseBroker(state: PartitionState, nowMs: number): number | undefined {
+  #chooseBroker(state: PartitionFetchState, nowMs: number): number | undefined {
     const leaderId = this.#leaders.leaderOf(state.topic, state.partition, nowMs)
     if (leaderId === undefined) return undefined
     this.#forgetUnusableReplica(state, nowMs)
     return state.preferred?.brokerId ?? leaderId
   }
 
-  #forgetUnusableReplica(state: PartitionState, nowMs: number): void {
+  #forgetUnusableReplica(state: PartitionFetchState, nowMs: number): void {
     const { preferred } = state
     if (preferred === undefined) return
     const isUsable = preferred.untilMs > nowMs && this.#client.cluster().brokers.has(preferred.brokerId)
@@ -131,7 +131,7 @@ export class Fetcher {
     })
   }
 
-  async #fetchFrom(brokerId: number, states: readonly PartitionState[]): Promise<void> {
+  async #fetchFrom(brokerId: number, states: readonly PartitionFetchState[]): Promise<void> {
     const slot = this.#slots.acquire(brokerId)
     const requested = states.map(state => ({ state, turn: state.turn, offset: state.fetchFrom }))
     for (const state of states) state.requestedInTurn = state.turn
@@ -156,7 +156,7 @@ export class Fetcher {
     this.fetch()
   }
 
-  #request(brokerId: number, states: readonly PartitionState[], slot: number): Promise<readonly FetchedPartition[]> {
+  #request(brokerId: number, states: readonly PartitionFetchState[], slot: number): Promise<readonly FetchedPartition[]> {
     const { isolation, bytesMin, bytesMax, partitionBytesMax, waitMs, rack } = this.#settings
     const { topics } = this.#client.cluster()
     const positions = states.map(({ topic, partition, fetchFrom }) => ({
@@ -178,7 +178,7 @@ export class Fetcher {
     return fetchPartitions(this.#client, brokerId, positions, options)
   }
 
-  #handleResponse(state: PartitionState, offset: number, response: FetchedPartition): void {
+  #handleResponse(state: PartitionFetchState, offset: number, response: FetchedPartition): void {
     if (response.error !== 'NONE') return this.#handlePartitionError(state, response.error)
     const isRedirected = response.preferredReplica >= 0
     if (isRedirected) this.#preferReplica(state, response.preferredReplica)
@@ -186,12 +186,12 @@ export class Fetcher {
   }
 
   /** The preference expires after `metadata.max.age.ms`, because the leader may recommend another replica by then. */
-  #preferReplica(state: PartitionState, brokerId: number): void {
+  #preferReplica(state: PartitionFetchState, brokerId: number): void {
     const untilMs = this.#client.env.clock.monotonicMs() + this.#client.settings.metadataMaxAgeMs
     state.preferred = { brokerId, untilMs }
   }
 
-  #bufferRecords(state: PartitionState, offset: number, response: FetchedPartition): void {
+  #bufferRecords(state: PartitionFetchState, offset: number, response: FetchedPartition): void {
     try {
       const batches = batchesOf(response, offset, this.#client.env)
       const lastBatch = batches.at(-1)
@@ -206,7 +206,7 @@ export class Fetcher {
   }
 
   /** Reports the error only once `poll` has returned the intact records before it. Until then, the fetch is repeated. */
-  #onCorruptRecords(state: PartitionState, error: CorruptRecords): void {
+  #onCorruptRecords(state: PartitionFetchState, error: CorruptRecords): void {
     this.#backOff(state)
     if (state.fetched.length > 0) return
     const { topic, partition } = state
@@ -215,7 +215,7 @@ export class Fetcher {
   }
 
   /** Handles the error code that a response has for one partition. */
-  #handlePartitionError(state: PartitionState, code: FetchedPartition['error']): void {
+  #handlePartitionError(state: PartitionFetchState, code: FetchedPartition['error']): void {
     if (state.preferred !== undefined) {
       // The follower may be lagging, or may have lost its replica, so the next request goes to the leader.
       state.preferred = undefined
@@ -234,7 +234,7 @@ export class Fetcher {
   }
 
   /** Handles the failure of a whole request. */
-  #handleRequestError(states: readonly PartitionState[], error: unknown): void {
+  #handleRequestError(states: readonly PartitionFetchState[], error: unknown): void {
     if (!(error instanceof KafkaClientError))
       return this.#callbacks.onError(new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error))
     if (error.code === 'CANCELLED') return
@@ -256,7 +256,7 @@ export class Fetcher {
   }
 
   /** Reports the error to the application, but still retries after a pause, because a missing permission may be granted later. */
-  #onPermanentError(states: readonly PartitionState[], error: KafkaClientError): void {
+  #onPermanentError(states: readonly PartitionFetchState[], error: KafkaClientError): void {
     for (const state of states) this.#backOff(state)
     this.#callbacks.onError(error)
   }
@@ -267,25 +267,25 @@ export class Fetcher {
     if (!error.retriable) this.#callbacks.onError(error)
   }
 
-  #refreshLeaderAndBackOff(state: PartitionState): void {
+  #refreshLeaderAndBackOff(state: PartitionFetchState): void {
     // Reporting this error makes the client refresh its metadata.
     this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic: state.topic, partition: state.partition }))
     this.#leaders.markStale(state.topic)
     this.#backOff(state)
   }
 
-  #backOff(state: PartitionState): void {
+  #backOff(state: PartitionFetchState): void {
     state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
   }
 }
 
-function needsRecords({ position, isPaused, turn, requestedInTurn, fetched }: PartitionState): boolean {
+function needsRecords({ position, isPaused, turn, requestedInTurn, fetched }: PartitionFetchState): boolean {
   // A request from before the last seek does not count, because its response will be ignored.
   const isBeingFetched = requestedInTurn === turn
   return position !== undefined && !isPaused && !isBeingFetched && fetched.length < bufferedResponsesMax
 }
 
-function addToBroker(statesByBroker: Map<number, PartitionState[]>, brokerId: number, state: PartitionState): void {
+function addToBroker(statesByBroker: Map<number, PartitionFetchState[]>, brokerId: number, state: PartitionFetchState): void {
   const states = statesByBroker.get(brokerId)
   if (states === undefined) statesByBroker.set(brokerId, [state])
   else states.push(state)

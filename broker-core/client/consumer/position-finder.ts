@@ -5,7 +5,7 @@ import { Canceller } from '../canceller.ts'
 import { startPositions } from './start-positions.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { offsetResetAt } from '../properties/consumer-properties.ts'
-import type { Positions, Reading } from './positions.ts'
+import type { Positions, PartitionFetchState } from './positions.ts'
 
 export interface FinderSettings {
   readonly groupId: string | null
@@ -15,7 +15,7 @@ export interface FinderSettings {
 
 /**
  * Finds the positions of new partitions: the committed offset, or the one that `auto.offset.reset` defines.
- * A `Reading` is the consumer's state for one partition. Its `turn` increases with each seek.
+ * A partition's `turn` increases with each seek.
  */
 export class PositionFinder {
   readonly #client: KafkaClient
@@ -24,7 +24,7 @@ export class PositionFinder {
   readonly #callbacks: { readonly found: () => void; readonly onError: (error: KafkaClientError) => void }
   readonly #cancel = new Canceller()
   /** The partitions whose position is being looked up. */
-  readonly #pending = new Set<Reading>()
+  readonly #pending = new Set<PartitionFetchState>()
 
   constructor(
     client: KafkaClient,
@@ -45,13 +45,13 @@ export class PositionFinder {
   }
 
   /** Applies `auto.offset.reset`. Called when the position is outside of the log. */
-  reset(reading: Reading): void {
+  reset(reading: PartitionFetchState): void {
     this.#positions.seek(reading, undefined)
     void this.#lookUp([reading], /* groupId */ null)
   }
 
   /** Looks up the positions and seeks to them. Without a group id, committed offsets are ignored. */
-  async #lookUp(readings: readonly Reading[], groupId: string | null): Promise<void> {
+  async #lookUp(readings: readonly PartitionFetchState[], groupId: string | null): Promise<void> {
     const turnsAtRequest = readings.map(it => it.turn)
     for (const reading of readings) this.#pending.add(reading)
     const { offsetReset, isolation } = this.#settings
@@ -75,10 +75,10 @@ export class PositionFinder {
     this.#callbacks.found()
   }
 
-  async #retryAfterBackoff(readings: readonly Reading[], groupId: string | null): Promise<void> {
+  async #retryAfterBackoff(readings: readonly PartitionFetchState[], groupId: string | null): Promise<void> {
     await pause(this.#client.env.timers, this.#client.settings.backoff.maxMs, this.#cancel.signal).catch(() => undefined)
     for (const reading of readings) this.#pending.delete(reading)
-    const isStillAssigned = (reading: Reading) => this.#positions.find(reading) === reading
+    const isStillAssigned = (reading: PartitionFetchState) => this.#positions.find(reading) === reading
     const missing = readings.filter(it => it.position === undefined && isStillAssigned(it))
     if (missing.length > 0 && !this.#cancel.signal.aborted) void this.#lookUp(missing, groupId)
   }

@@ -2,7 +2,7 @@ import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
 import type { PartitionRecords } from './partition-records.ts'
 
 /** One partition of a consumer, with its position and the records that were fetched in advance. */
-export interface Reading extends TopicPartition {
+export interface PartitionFetchState extends TopicPartition {
   /** The offset of the next record that `poll` returns. Undefined until it is known. */
   position: number | undefined
   /** The offset of the next fetch. -1 while the position is unknown. */
@@ -22,9 +22,9 @@ export interface Reading extends TopicPartition {
 
 /** The partitions that a consumer reads. */
 export class Positions {
-  readonly #readings = new Map<string, Reading>()
+  readonly #readings = new Map<string, PartitionFetchState>()
 
-  all(): readonly Reading[] {
+  all(): readonly PartitionFetchState[] {
     return [...this.#readings.values()]
   }
 
@@ -32,7 +32,7 @@ export class Positions {
     return this.all().map(({ topic, partition }) => ({ topic, partition }))
   }
 
-  find({ topic, partition }: TopicPartition): Reading | undefined {
+  find({ topic, partition }: TopicPartition): PartitionFetchState | undefined {
     return this.#readings.get(partitionName(topic, partition))
   }
 
@@ -50,7 +50,7 @@ export class Positions {
   }
 
   /** Moves to an offset, and discards the prefetched records. An undefined offset means that the position has to be looked up. */
-  seek(reading: Reading, offset: number | undefined): void {
+  seek(reading: PartitionFetchState, offset: number | undefined): void {
     reading.turn++
     reading.position = offset
     reading.fetchFrom = offset ?? -1
@@ -59,7 +59,7 @@ export class Positions {
   }
 
   /** Moves the partition to the end of `all()`. Called after its records were returned, so that the other partitions come first. */
-  moveToEnd(reading: Reading): void {
+  moveToEnd(reading: PartitionFetchState): void {
     const name = partitionName(reading.topic, reading.partition)
     this.#readings.delete(name)
     this.#readings.set(name, reading)
@@ -73,7 +73,7 @@ export class Positions {
   }
 }
 
-const newReading = ({ topic, partition }: TopicPartition): Reading => ({
+const newReading = ({ topic, partition }: TopicPartition): PartitionFetchState => ({
   topic,
   partition,
   position: undefined,

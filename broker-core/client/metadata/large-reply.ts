@@ -1,4 +1,4 @@
-// Decodes large Metadata responses without blocking the thread. The client sends its requests with `deferringMetadata`, which returns a
+// Decodes large Metadata responses without blocking the thread. The client sends its requests with `lazyMetadataApi`, which returns a
 // large response as undecoded bytes in a `LargeReply`. That is then decoded in slices, with pauses for other work in between.
 // A `Layout` is the codec of a message or a field in one API version.
 import type { Reader } from '../../kafka/base/bytes/reader.ts'
@@ -62,7 +62,7 @@ function deferIfLarge(wireFormat: Wire): Layout<Reply | LargeReply> {
 }
 
 /** The Metadata API, except that a large response is returned undecoded. */
-export const deferringMetadata = { ...metadata, response: { ...metadata.response, layout: deferIfLarge } } as Api<
+export const lazyMetadataApi = { ...metadata, response: { ...metadata.response, layout: deferIfLarge } } as Api<
   RequestOf<typeof metadata>,
   Reply | LargeReply
 >

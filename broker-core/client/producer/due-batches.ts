@@ -6,7 +6,7 @@ import type { TopicLeaders } from '../topic-leaders.ts'
 import type { Accumulator } from './accumulator.ts'
 import type { PartitionBatches, SendConditions } from './partition-batches.ts'
 import type { ProducerBatch } from './producer-batch.ts'
-import type { Identity as ProducerIdAndEpoch } from './producer-identity.ts'
+import type { ProducerIdAndEpoch } from '../../kafka/model/ids.ts'
 import type { ProducerEvent } from './producer-types.ts'
 
 /** The content of one Produce request. */

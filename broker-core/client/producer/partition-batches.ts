@@ -1,7 +1,7 @@
 // The producer's queue for one partition. A batch is *waiting* until the sender takes it, and then *in flight* until the broker responds.
 // When it is first taken, it gets a *stamp*: the producer id, the epoch and its base sequence. A batch that has to be retried returns to
 // its old position among the waiting ones.
-import type { Identity as ProducerIdAndEpoch } from './producer-identity.ts'
+import type { ProducerIdAndEpoch } from '../../kafka/model/ids.ts'
 import { BatchBuilder, type BatchStamp } from './batch-builder.ts'
 import type { BatchMemoryPool } from './buffer-pool.ts'
 import { PartitionSequence } from './partition-sequence.ts'

@@ -4,7 +4,7 @@
 // broker expects 10, and rejects the third batch. The sequence then restarts from 0 in the next epoch.
 import type { BatchStamp } from './batch-builder.ts'
 import { advanceSequence } from './producer-batch.ts'
-import type { Identity as ProducerIdAndEpoch } from './producer-identity.ts'
+import type { ProducerIdAndEpoch } from '../../kafka/model/ids.ts'
 
 const epochMax = 32_767
 

@@ -1,15 +1,11 @@
+import type { ProducerIdAndEpoch } from '../../kafka/model/ids.ts'
 import { errorCode, errorName } from '../../kafka/model/kafka-errors.ts'
 import { initProducerId } from '../../kafka/protocol/messages/22-init-producer-id.ts'
 import { describeFeatures } from '../admin/cluster.ts'
 import { type ErrorContext, throwOnError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 
-export interface Identity {
-  readonly producerId: number
-  readonly producerEpoch: number
-}
-
-const noIdentity: Identity = { producerId: -1, producerEpoch: -1 }
+const noIdentity: ProducerIdAndEpoch = { producerId: -1, producerEpoch: -1 }
 
 /**
  * The version of the transaction protocol (KIP-890). With 2, partitions and offsets join a transaction with the first request that
@@ -31,7 +27,7 @@ export class ProducerIdentity {
   /** Whether `#lastKnown` may be used for producing. */
   #isValid = false
   /** The running or completed request, which all callers of `get` share. */
-  #identityPromise: Promise<Identity> | undefined
+  #identityPromise: Promise<ProducerIdAndEpoch> | undefined
   /** It stays after `renew`, because a transactional producer sends it along to get the next epoch. */
   #lastKnown = noIdentity
   #transactionVersion: UsedTransactionVersion = 1
@@ -42,7 +38,7 @@ export class ProducerIdentity {
   }
 
   /** The last identity that was received, even if it has to be renewed. Both numbers are -1 before the first one. */
-  known(): Identity {
+  known(): ProducerIdAndEpoch {
     return this.#lastKnown
   }
 
@@ -52,7 +48,7 @@ export class ProducerIdentity {
   }
 
   /** Adopts the new identity that an EndTxn response has returned (TXN-23). */
-  replace(next: Identity): void {
+  replace(next: ProducerIdAndEpoch): void {
     this.#lastKnown = next
     this.#isValid = true
     this.#identityPromise = Promise.resolve(next)
@@ -62,7 +58,7 @@ export class ProducerIdentity {
    * Returns the identity and requests it if necessary. With a transactional id, this fences earlier producers and aborts their
    * open transactions.
    */
-  get(): Promise<Identity> {
+  get(): Promise<ProducerIdAndEpoch> {
     if (!this.#settings.idempotent) return Promise.resolve(noIdentity)
     this.#identityPromise ??= this.#request().catch((error: unknown) => {
       this.#identityPromise = undefined
@@ -72,7 +68,7 @@ export class ProducerIdentity {
   }
 
   /** The identity, or undefined if it has to be requested first. */
-  ifKnown(): Identity | undefined {
+  ifKnown(): ProducerIdAndEpoch | undefined {
     if (!this.#settings.idempotent) return noIdentity
     return this.#isValid ? this.#lastKnown : undefined
   }
@@ -96,7 +92,7 @@ export class ProducerIdentity {
     if (this.#settings.transactionalId !== null && this.#transactionVersion === 1) this.renew()
   }
 
-  async #request(): Promise<Identity> {
+  async #request(): Promise<ProducerIdAndEpoch> {
     const { transactionalId, transactionTimeoutMs } = this.#settings
     const destination =
       transactionalId === null

@@ -8,7 +8,8 @@ import { KafkaClientError } from '../client-error.ts'
 import { type ClientSource, clientFrom, type Shareable, type UsedClient } from '../client-source.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { TopicMetadata } from '../metadata/cluster-metadata.ts'
-import { type Identity, ProducerIdentity } from './producer-identity.ts'
+import { ProducerIdentity } from './producer-identity.ts'
+import type { ProducerIdAndEpoch } from '../../kafka/model/ids.ts'
 import { noRules, type SendRules, stoppingAtFailure } from './send-rules.ts'
 import { Transactions } from './transactions.ts'
 import { Observers } from '../observers.ts'
@@ -245,12 +246,12 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   }
 
   /** The producer id and epoch; -1 until the cluster has given them, and without idempotence. */
-  identity(): Identity {
+  identity(): ProducerIdAndEpoch {
     return this.#identity.known()
   }
 
   /** Requests the producer id and epoch in advance, so that the first record does not wait for them. */
-  async ready(): Promise<Identity> {
+  async ready(): Promise<ProducerIdAndEpoch> {
     return this.#identity.get()
   }
 

@@ -15,7 +15,8 @@ import { type BatchesForBroker, DueBatches } from './due-batches.ts'
 import type { PartitionBatches, SendConditions } from './partition-batches.ts'
 import { notNumbered, sendProduceRequest, type BatchResult } from './produce-request.ts'
 import type { ProducerBatch } from './producer-batch.ts'
-import type { Identity, ProducerIdentity } from './producer-identity.ts'
+import type { ProducerIdentity } from './producer-identity.ts'
+import type { ProducerIdAndEpoch } from '../../kafka/model/ids.ts'
 import type { ProducerEvent } from './producer-types.ts'
 import type { SendRules } from './send-rules.ts'
 import type { SenderSettings } from './sender-settings.ts'
@@ -144,7 +145,7 @@ export class Sender implements TransactionSender {
   }
 
   /** A request has at most one batch of each partition, so this repeats until nothing more can be sent. */
-  #sendDueBatches(identity: Identity, nowMs: number): void {
+  #sendDueBatches(identity: ProducerIdAndEpoch, nowMs: number): void {
     for (;;) {
       const requests = this.#dueBatches.takeRequests(identity, this.#createSendConditions(nowMs))
       if (requests.length === 0) return

@@ -1,7 +1,7 @@
 // The requests of a transactional producer. They depend on the version of the transaction protocol (KIP-890). With version 1, partitions
 // and offsets must be added to a transaction explicitly. With version 2 that is implicit, and each transaction ends with a new epoch.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
-import type { TopicPartition } from '../../kafka/model/ids.ts'
+import type { ProducerIdAndEpoch, TopicPartition } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { addPartitionsToTxn } from '../../kafka/protocol/messages/24-add-partitions-to-txn.ts'
 import { addOffsetsToTxn } from '../../kafka/protocol/messages/25-add-offsets-to-txn.ts'
@@ -10,7 +10,7 @@ import { txnOffsetCommit } from '../../kafka/protocol/messages/28-txn-offset-com
 import { groupByTopic } from '../admin/group-by-topic.ts'
 import { type ErrorContext, KafkaClientError, throwOnError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { type Identity, throwOnRefusal, type UsedTransactionVersion } from './producer-identity.ts'
+import { throwOnRefusal, type UsedTransactionVersion } from './producer-identity.ts'
 
 /** Later versions are only used between brokers. */
 const addPartitionsVersionMax = 3
@@ -31,7 +31,7 @@ export interface TransactionOffsets {
 }
 
 /** The producer that sends the requests. Every request of a transaction contains these fields. */
-export interface TransactionOwner extends Identity {
+export interface TransactionOwner extends ProducerIdAndEpoch {
   readonly transactionalId: string
   readonly transactionVersion: UsedTransactionVersion
 }
@@ -82,7 +82,7 @@ export function addPartitionsToTransaction(
  * Commits or aborts a transaction. Returns the producer id and epoch for the next one. Retrying is safe, because the coordinator
  * recognizes a retry by its epoch (TXN-24).
  */
-export function endTransaction(client: KafkaClient, owner: TransactionOwner, committed: boolean): Promise<Identity> {
+export function endTransaction(client: KafkaClient, owner: TransactionOwner, committed: boolean): Promise<ProducerIdAndEpoch> {
   const { transactionalId, producerId, producerEpoch, transactionVersion } = owner
   const body = { transactionalId, producerId, producerEpoch, committed }
   return client.retry(async () => {

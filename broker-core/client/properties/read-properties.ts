@@ -77,7 +77,7 @@ export function booleanProperty(fallback: boolean): PropertyRule<boolean> {
   }
 }
 
-export function oneOf<T extends string>(fallback: T, names: readonly T[]): PropertyRule<T> {
+export function enumProperty<T extends string>(fallback: T, names: readonly T[]): PropertyRule<T> {
   return {
     fallback,
     read(given) {

@@ -2,7 +2,7 @@ import { KafkaClientError } from '../client-error.ts'
 import type { Shareable } from '../client-source.ts'
 import { type ClientProperties, clientRules, propertiesWithoutEffect } from './client-properties.ts'
 import { type ConsumerProperties, consumerRules } from './consumer-properties.ts'
-import { oneOf, readProperties, type Rules, textProperty, type Values } from './read-properties.ts'
+import { enumProperty, readProperties, type Rules, textProperty, type Values } from './read-properties.ts'
 
 /** A share consumer has these properties in common with an ordinary consumer. */
 const fetchPropertyNames = ['max.poll.records', 'fetch.min.bytes', 'fetch.max.wait.ms', 'fetch.max.bytes', 'client.rack'] as const
@@ -58,8 +58,8 @@ function createShareRules<K, V>(): Rules<ShareConsumerProperties<K, V>> {
       CommonConsumerProperties<K, V>
     >),
     'group.id': textProperty(''),
-    'share.acknowledgement.mode': oneOf('implicit', ['implicit', 'explicit']),
-    'share.acquire.mode': oneOf('batch_optimized', ['batch_optimized', 'record_limit']),
+    'share.acknowledgement.mode': enumProperty('implicit', ['implicit', 'explicit']),
+    'share.acquire.mode': enumProperty('batch_optimized', ['batch_optimized', 'record_limit']),
   }
 }
 
@@ -79,7 +79,7 @@ export function readShareProperties<K, V>(given: Shareable<ShareConsumerProperti
  * Extracts the settings for ShareFetch requests.
  * @internal
  */
-export const shareSettingsOf = (
+export const extractShareFetchSettings = (
   values: Pick<ShareValues<unknown, unknown>, (typeof fetchPropertyNames)[number] | 'share.acquire.mode'>,
 ) => ({
   rackId: values['client.rack'] || null,

@@ -1,11 +1,11 @@
 import type { PartitionOffset } from '../admin/admin-types.ts'
 import type { Logger } from '../warnings.ts'
-import type { Acknowledgement } from './acquired-records.ts'
+import type { PendingAcknowledgement } from './acquired-records.ts'
 import type { AcknowledgementResult } from './share-session.ts'
 import type { AcknowledgementCommitCallback, CommittedAcknowledgements } from './share-types.ts'
 
 /** A `gap` is a range of offsets without records, which the client acknowledges by itself. It is not reported. */
-const listOffsets = ({ firstOffset, lastOffset, type }: Acknowledgement): number[] =>
+const listOffsets = ({ firstOffset, lastOffset, type }: PendingAcknowledgement): number[] =>
   type === 'gap' ? [] : Array.from({ length: lastOffset - firstOffset + 1 }, (_, at) => firstOffset + at)
 
 /**

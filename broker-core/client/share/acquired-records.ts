@@ -27,7 +27,7 @@ export interface InclusiveRange {
   readonly lastOffset: number
 }
 
-export interface Acknowledgement extends InclusiveRange {
+export interface PendingAcknowledgement extends InclusiveRange {
   readonly type: AcknowledgementType
 }
 
@@ -93,8 +93,8 @@ function* readDataRecords(
 }
 
 /** Sorts acknowledgements by offset, as brokers require, and joins neighbours of the same type. */
-export function joinAdjacent(acknowledgements: readonly Acknowledgement[]): readonly Acknowledgement[] {
-  const merged: Acknowledgement[] = []
+export function joinAdjacent(acknowledgements: readonly PendingAcknowledgement[]): readonly PendingAcknowledgement[] {
+  const merged: PendingAcknowledgement[] = []
   for (const acknowledgement of [...acknowledgements].sort((a, b) => a.firstOffset - b.firstOffset)) {
     const last = merged.at(-1)
     if (last?.type === acknowledgement.type && last.lastOffset + 1 === acknowledgement.firstOffset)

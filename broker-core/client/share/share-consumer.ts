@@ -12,7 +12,7 @@ import { clientOptionsOf, type Security } from '../properties/client-properties.
 import {
   readShareProperties,
   type ShareConsumerProperties,
-  shareSettingsOf,
+  extractShareFetchSettings,
   type ShareValues,
 } from '../properties/share-properties.ts'
 import { AcknowledgementReports } from './acknowledgement-reports.ts'
@@ -258,7 +258,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
   #join(): Member {
     const topics = this.#topics
     const reader = new ShareReader(this.#clientHandle.client, {
-      ...shareSettingsOf(this.#config),
+      ...extractShareFetchSettings(this.#config),
       groupId: this.#config['group.id'],
       topics,
       acknowledged: results => this.#reports.add(results),

@@ -7,11 +7,11 @@ import { type CancelSignal, pause } from '../cancel.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 
-export interface SharePartition extends TopicPartition {
+export interface AssignedSharePartition extends TopicPartition {
   readonly topicId: string
 }
 
-export interface ShareSubscription {
+export interface ShareMembershipSettings {
   readonly groupId: string
   readonly topics: readonly string[]
   readonly rackId: string | null
@@ -45,17 +45,17 @@ export async function expectShareGroups(client: KafkaClient): Promise<void> {
 export class ShareMembership {
   readonly memberId: string
   readonly #client: KafkaClient
-  readonly #subscription: ShareSubscription
+  readonly #subscription: ShareMembershipSettings
   #epoch = joinEpoch
 
-  constructor(client: KafkaClient, subscription: ShareSubscription) {
+  constructor(client: KafkaClient, subscription: ShareMembershipSettings) {
     this.#client = client
     this.#subscription = subscription
     this.memberId = uuidFromRandom(client.env.random.bytes(16))
   }
 
   /** Joins and sends heartbeats. Rejects with a permanent error, or with CANCELLED when the signal aborts. */
-  async run(signal: CancelSignal, onAssigned: (partitions: readonly SharePartition[]) => void): Promise<never> {
+  async run(signal: CancelSignal, onAssigned: (partitions: readonly AssignedSharePartition[]) => void): Promise<never> {
     let quickHeartbeatsLeft = quickHeartbeatsMax
     for (;;) {
       const response = await this.#client.retry(() => this.#heartbeat(signal), { timeoutMs: Number.POSITIVE_INFINITY, signal })
@@ -104,7 +104,7 @@ export class ShareMembership {
   async #resolveTopicNames(
     assigned: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
     signal: CancelSignal,
-  ): Promise<readonly SharePartition[]> {
+  ): Promise<readonly AssignedSharePartition[]> {
     const { topics } = this.#subscription
     const findTopic = (id: string) => topics.map(name => this.#client.cluster().topics.get(name)).find(it => it?.topicId === id)
     const hasUnknownPartition = assigned.some(({ topicId, partitions }) => {

@@ -11,10 +11,10 @@ import type { KafkaClient } from '../kafka-client.ts'
 import type { ClusterMetadata } from '../metadata/cluster-metadata.ts'
 import { retryAfterMs, TopicLeaders } from '../topic-leaders.ts'
 import { type AcknowledgementType, acquiredRecords, type ShareRecord } from './acquired-records.ts'
-import { ShareMembership, type SharePartition, type ShareSubscription } from './share-membership.ts'
-import { type FetchedShare, type SessionSettings, ShareSession } from './share-session.ts'
+import { ShareMembership, type AssignedSharePartition, type ShareMembershipSettings } from './share-membership.ts'
+import { type FetchedShare, type SessionSettings, ShareSessionHandler } from './share-session.ts'
 
-export type ShareSettings = ShareSubscription & Omit<SessionSettings, 'memberId'>
+export type ShareReaderSettings = ShareMembershipSettings & Omit<SessionSettings, 'memberId'>
 
 const missingTopicRetryMs = 1_000
 /** A waiting poll checks at least this often whether it can start a fetch. */
@@ -36,10 +36,10 @@ export class ShareReader {
   readonly #pollWait: WakeablePause
   readonly #closing = new Canceller()
   /** The share session with each broker, by broker id. A session collects acknowledgements and sends them with its next request. */
-  readonly #sessions = new Map<number, ShareSession>()
+  readonly #sessions = new Map<number, ShareSessionHandler>()
   /** The brokers with a fetch in flight. */
   readonly #fetchingBrokers = new Set<number>()
-  #assignment: readonly SharePartition[] = []
+  #assignment: readonly AssignedSharePartition[] = []
   /** The fetched records that the next poll returns. */
   readonly #buffered: SharedRecords[] = []
   /** The error that `poll` throws next. */
@@ -49,7 +49,7 @@ export class ShareReader {
   #lockMs: number | undefined
 
   /** Joins the group at once. */
-  constructor(client: KafkaClient, settings: ShareSettings) {
+  constructor(client: KafkaClient, settings: ShareReaderSettings) {
     this.#client = client
     this.#membership = new ShareMembership(client, settings)
     this.#settings = { ...settings, memberId: this.#membership.memberId }
@@ -69,7 +69,7 @@ export class ShareReader {
   /** Runs the membership in the background, which sends heartbeats and reports each new assignment. */
   #join(): void {
     this.#isMember = true
-    const onAssigned = (partitions: readonly SharePartition[]): void => {
+    const onAssigned = (partitions: readonly AssignedSharePartition[]): void => {
       this.#assignment = partitions
       this.#pollWait.wake()
     }
@@ -152,9 +152,9 @@ export class ShareReader {
   }
 
   /** Leaves out the partitions whose leader is not known. */
-  #groupAssignmentByLeader(): ReadonlyMap<number, readonly SharePartition[]> {
+  #groupAssignmentByLeader(): ReadonlyMap<number, readonly AssignedSharePartition[]> {
     const nowMs = this.#client.env.clock.monotonicMs()
-    const partitionsByLeader = new Map<number, SharePartition[]>()
+    const partitionsByLeader = new Map<number, AssignedSharePartition[]>()
     for (const assigned of this.#assignment) {
       const leaderId = this.#leaders.leaderOf(assigned.topic, assigned.partition, nowMs)
       if (leaderId !== undefined) partitionsByLeader.set(leaderId, [...(partitionsByLeader.get(leaderId) ?? []), assigned])
@@ -162,8 +162,8 @@ export class ShareReader {
     return partitionsByLeader
   }
 
-  async #fetchFrom(brokerId: number, partitions: readonly SharePartition[]): Promise<void> {
-    const session = this.#sessions.get(brokerId) ?? new ShareSession(this.#client, brokerId, this.#settings)
+  async #fetchFrom(brokerId: number, partitions: readonly AssignedSharePartition[]): Promise<void> {
+    const session = this.#sessions.get(brokerId) ?? new ShareSessionHandler(this.#client, brokerId, this.#settings)
     this.#sessions.set(brokerId, session)
     this.#fetchingBrokers.add(brokerId)
     try {
@@ -181,7 +181,7 @@ export class ShareReader {
     this.#pollWait.wake()
   }
 
-  #markLeadersStale(partitions: readonly SharePartition[]): void {
+  #markLeadersStale(partitions: readonly AssignedSharePartition[]): void {
     for (const { topic } of partitions) {
       // A connection error names no topic, so it would not invalidate the client's cached leader. Reporting this error does.
       this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic }))
@@ -190,7 +190,7 @@ export class ShareReader {
   }
 
   /** A damaged partition must not stop the others. Their records are already acquired, and would be stuck until their locks expire. */
-  #bufferAllPartitions(session: ShareSession, responses: readonly FetchedShare[]): void {
+  #bufferAllPartitions(session: ShareSessionHandler, responses: readonly FetchedShare[]): void {
     for (const response of responses) {
       try {
         this.#bufferRecords(session, response)
@@ -200,7 +200,7 @@ export class ShareReader {
     }
   }
 
-  #bufferRecords(session: ShareSession, response: FetchedShare): void {
+  #bufferRecords(session: ShareSessionHandler, response: FetchedShare): void {
     if (response.acquiredRecords.length === 0) return
     // The response has whole batches, of which this member has acquired only the offsets in `response.acquiredRecords`.
     const bytes = response.records?.chunks[0] ?? new Uint8Array(0)

@@ -2,13 +2,13 @@
 // The broker remembers which partitions are in the session, so a ShareFetch also lists those that the member no longer wants.
 import type { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { type Acknowledgement, acknowledgementCodes, joinAdjacent } from './acquired-records.ts'
-import type { SharePartition } from './share-membership.ts'
+import { type PendingAcknowledgement, acknowledgementCodes, joinAdjacent } from './acquired-records.ts'
+import type { AssignedSharePartition } from './share-membership.ts'
 
 /** The unsent acknowledgements of one partition. */
-export interface PendingAcknowledgements extends SharePartition {
+export interface PendingAcknowledgements extends AssignedSharePartition {
   /** By first offset, so that a later acknowledgement replaces a lock renewal for the same records. */
-  readonly acknowledgements: Map<number, Acknowledgement>
+  readonly acknowledgements: Map<number, PendingAcknowledgement>
 }
 
 interface SessionIdentity {
@@ -28,9 +28,9 @@ interface FetchLimits {
 
 interface FetchContent {
   /** The partitions to fetch records from. */
-  readonly wanted: readonly SharePartition[]
+  readonly wanted: readonly AssignedSharePartition[]
   /** The partitions that the broker has in the session so far. */
-  readonly inSession: readonly SharePartition[]
+  readonly inSession: readonly AssignedSharePartition[]
   readonly pending: readonly PendingAcknowledgements[]
 }
 
@@ -73,9 +73,9 @@ function hasRenewal(pending: readonly PendingAcknowledgements[]): boolean {
 }
 
 /** Builds the `topics` of a request: the given partitions, each with its pending acknowledgements, if any. */
-function buildRequestTopics(partitions: readonly SharePartition[], pending: readonly PendingAcknowledgements[]) {
+function buildRequestTopics(partitions: readonly AssignedSharePartition[], pending: readonly PendingAcknowledgements[]) {
   const pendingByKey = indexSharePartitions(pending)
-  const buildPartition = ({ topicId, partition }: SharePartition) => {
+  const buildPartition = ({ topicId, partition }: AssignedSharePartition) => {
     const acknowledgements = pendingByKey.get(toSharePartitionKey(topicId, partition))?.acknowledgements.values() ?? []
     return { partitionIndex: partition, acknowledgementBatches: joinAdjacent([...acknowledgements]).map(toAcknowledgementBatch) }
   }
@@ -84,13 +84,13 @@ function buildRequestTopics(partitions: readonly SharePartition[], pending: read
   return partitionsByTopicId.map(([topicId, topicPartitions]) => ({ topicId, partitions: topicPartitions.map(buildPartition) }))
 }
 
-function toAcknowledgementBatch({ firstOffset, lastOffset, type }: Acknowledgement) {
+function toAcknowledgementBatch({ firstOffset, lastOffset, type }: PendingAcknowledgement) {
   return { firstOffset, lastOffset, acknowledgeTypes: [acknowledgementCodes[type]] }
 }
 
 export const toSharePartitionKey = (topicId: string, partition: number): string => `${topicId} ${partition}`
 
 /** Indexes partitions by `toSharePartitionKey`, which also removes duplicates. */
-export function indexSharePartitions<T extends SharePartition>(partitions: readonly T[]): ReadonlyMap<string, T> {
+export function indexSharePartitions<T extends AssignedSharePartition>(partitions: readonly T[]): ReadonlyMap<string, T> {
   return new Map(partitions.map(it => [toSharePartitionKey(it.topicId, it.partition), it]))
 }

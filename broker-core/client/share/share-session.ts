@@ -8,8 +8,8 @@ import { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { shareAcknowledge } from '../../kafka/protocol/messages/79-share-acknowledge.ts'
 import { KafkaClientError, throwOnError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { type Acknowledgement, joinAdjacent } from './acquired-records.ts'
-import type { SharePartition } from './share-membership.ts'
+import { type PendingAcknowledgement, joinAdjacent } from './acquired-records.ts'
+import type { AssignedSharePartition } from './share-membership.ts'
 import {
   buildShareAcknowledge,
   buildShareFetch,
@@ -20,7 +20,7 @@ import {
 
 /** What became of the acknowledgements of one partition. After an error the records may be delivered again. */
 export interface AcknowledgementResult extends TopicPartition {
-  readonly acknowledgements: readonly Acknowledgement[]
+  readonly acknowledgements: readonly PendingAcknowledgement[]
   readonly error: KafkaClientError | undefined
 }
 
@@ -41,7 +41,7 @@ type FetchResponse = ResponseOf<typeof shareFetch>
 /** The fields that ShareFetch and ShareAcknowledge responses have in common. */
 type SessionResponse = Pick<FetchResponse, 'errorCode' | 'errorMessage' | 'acquisitionLockTimeoutMs'>
 /** One partition of a ShareFetch response. */
-export type FetchedShare = SharePartition & FetchResponse['responses'][number]['partitions'][number]
+export type FetchedShare = AssignedSharePartition & FetchResponse['responses'][number]['partitions'][number]
 
 /** A fetch with this epoch opens a new session, so this is the epoch while there is none. */
 const initialEpoch = 0
@@ -51,13 +51,13 @@ const closeEpoch = -1
 const epochMax = 2 ** 31 - 1
 const noWaitMs = 0
 
-export class ShareSession {
+export class ShareSessionHandler {
   readonly #client: KafkaClient
   readonly #brokerId: number
   readonly #settings: SessionSettings
   readonly #pending = new Map<string, PendingAcknowledgements>()
   /** The partitions that are in the broker's session. */
-  #partitions: readonly SharePartition[] = []
+  #partitions: readonly AssignedSharePartition[] = []
   #epoch = initialEpoch
   #hasAcknowledgementsInFlight = false
   #lockMs: number | undefined
@@ -75,7 +75,7 @@ export class ShareSession {
   }
 
   /** Keeps an acknowledgement for the next request. */
-  add({ topic, topicId, partition }: SharePartition, acknowledgement: Acknowledgement): void {
+  add({ topic, topicId, partition }: AssignedSharePartition, acknowledgement: PendingAcknowledgement): void {
     const key = toSharePartitionKey(topicId, partition)
     const pending = this.#pending.get(key) ?? { topic, topicId, partition, acknowledgements: new Map() }
     pending.acknowledgements.set(acknowledgement.firstOffset, acknowledgement)
@@ -83,7 +83,7 @@ export class ShareSession {
   }
 
   /** Acquires records of these partitions. Throws if the broker does not respond or has lost the session. */
-  fetch(wanted: readonly SharePartition[]): Promise<readonly FetchedShare[]> {
+  fetch(wanted: readonly AssignedSharePartition[]): Promise<readonly FetchedShare[]> {
     return this.#enqueue(pending => this.#sendFetch(wanted, pending))
   }
 
@@ -136,7 +136,7 @@ export class ShareSession {
   }
 
   async #sendFetch(
-    wanted: readonly SharePartition[],
+    wanted: readonly AssignedSharePartition[],
     pending: readonly PendingAcknowledgements[],
   ): Promise<readonly FetchedShare[]> {
     const { groupId, memberId, waitMs } = this.#settings
@@ -181,7 +181,7 @@ export class ShareSession {
 
   #reportResults(
     pending: readonly PendingAcknowledgements[],
-    findError: (sharePartition: SharePartition) => KafkaClientError | undefined,
+    findError: (sharePartition: AssignedSharePartition) => KafkaClientError | undefined,
   ): void {
     if (pending.length === 0) return
     this.#settings.acknowledged(
@@ -200,7 +200,7 @@ const toError = ({ topic, partition }: TopicPartition, code = 0, message?: strin
   code === 0 ? undefined : new KafkaClientError(errorName(code), { topic, partition }, message)
 
 /** Flattens a response. It identifies topics only by id, so their names are taken from the `requested` partitions. */
-function listFetchedPartitions(response: FetchResponse, requested: readonly SharePartition[]): readonly FetchedShare[] {
+function listFetchedPartitions(response: FetchResponse, requested: readonly AssignedSharePartition[]): readonly FetchedShare[] {
   const requestedByKey = indexSharePartitions(requested)
   return response.responses.flatMap(({ topicId, partitions }) =>
     partitions.flatMap(data => {

@@ -11,3 +11,9 @@ export function comparePartitions(a: TopicPartition, b: TopicPartition): number 
   if (a.topic === b.topic) return a.partition - b.partition
   return a.topic < b.topic ? -1 : 1
 }
+
+/** Identifies an idempotent or transactional producer. A higher epoch fences the earlier ones of the same id (KIP-98). */
+export interface ProducerIdAndEpoch {
+  readonly producerId: number
+  readonly producerEpoch: number
+}

@@ -31,7 +31,7 @@ const longMax = '9223372036854775807'
  * Every topic configuration: type, built-in default, limits, the broker property with the cluster's default, and a description
  * (DescribeConfigs v3). CreateTopics, IncrementalAlterConfigs and storage all check values with this table.
  */
-export const topicConfigs: readonly TopicConfigDefinition[] = [
+export const topicConfigDefinitions: readonly TopicConfigDefinition[] = [
   {
     name: 'cleanup.policy',
     type: 'list',
@@ -292,11 +292,11 @@ const hiddenConfigs: readonly TopicConfigDefinition[] = [
 
 /** Returns the definitions to show for a topic: all public ones, and the hidden ones that it has set. */
 export const listTopicConfigs = (configuredValues: ReadonlyMap<string, string>): readonly TopicConfigDefinition[] => [
-  ...topicConfigs,
+  ...topicConfigDefinitions,
   ...hiddenConfigs.filter(({ name }) => configuredValues.has(name)),
 ]
 
-const byName = new Map([...topicConfigs, ...hiddenConfigs].map(definition => [definition.name, definition]))
+const byName = new Map([...topicConfigDefinitions, ...hiddenConfigs].map(definition => [definition.name, definition]))
 
 export const topicConfig = (name: string): TopicConfigDefinition | undefined => byName.get(name)
 

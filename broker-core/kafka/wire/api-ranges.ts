@@ -18,10 +18,10 @@ export interface ApiRanges {
 }
 
 /** The version of the first ApiVersions request on a connection. It is not 5 (KIP-1242), because that needs a known cluster id. */
-export const newestFirstVersion = 4
+export const preferredApiVersionsVersion = 4
 
 /** Sends ApiVersions. If the peer does not know the version, sends it again in the one that the peer names (KIP-511). */
-export async function requestApiRanges(link: Pick<Link, 'call'>, firstVersion = newestFirstVersion): Promise<ApiRanges> {
+export async function requestApiRanges(link: Pick<Link, 'call'>, firstVersion = preferredApiVersionsVersion): Promise<ApiRanges> {
   const request = {
     ...apiVersions.request.zero,
     ...clientSoftware,

@@ -6,7 +6,7 @@ import type { Env } from '../env/env.ts'
 import type { ConnectOptions, Endpoint, NetworkError, Socket, TlsOptions } from '../env/network.ts'
 import type { Api, RequestOf, ResponseOf } from '../protocol/api.ts'
 import { decodeResponse, encodeRequest } from '../protocol/frames.ts'
-import { requestApiRanges, newestFirstVersion, type ApiRanges } from './api-ranges.ts'
+import { requestApiRanges, preferredApiVersionsVersion, type ApiRanges } from './api-ranges.ts'
 import { createBorrowingSplitter } from './borrowing-splitter.ts'
 import { ConnectionLost } from './connection-errors.ts'
 import { createFrameSplitter, frameBytesMaxDefault } from './frame-splitter.ts'
@@ -96,7 +96,7 @@ export async function openConnection(
   const socket = await env.network.connect(endpoint, connectOptions)
   const link = createLink(socket, endpoint, options, env)
   try {
-    const apiRanges = await requestApiRanges(link, options.firstVersion ?? newestFirstVersion)
+    const apiRanges = await requestApiRanges(link, options.firstVersion ?? preferredApiVersionsVersion)
     const connection = { ...link, apiRanges, negotiatedVersion: apiRanges.newest }
     if (options.sasl !== undefined) await openSession(connection, options.sasl, env)
     return connection

@@ -75,7 +75,7 @@ const withPartitions = <Topic extends Partitioned>(topic: Topic, fields: object)
  * These requests do not always list their topics: they can ask for all topics, or continue a fetch session. So the broker handles them
  * normally, which also keeps the session epoch in sync, and the error is then put into its response.
  */
-export const failedReads: ReadonlyMap<Api, FailRead> = new Map<Api, FailRead>([
+export const readFailuresByApi: ReadonlyMap<Api, FailRead> = new Map<Api, FailRead>([
   [fetch, failFetch],
   [metadata, failMetadata],
   [offsetFetch, failOffsetFetch],

@@ -12,7 +12,7 @@ import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import { acknowledgementErrors } from './api-errors.ts'
 import { buildInjectedError } from './error-responses.ts'
 import { isAlwaysApplied, resolveError } from './error-rules.ts'
-import { failedReads } from './failed-reads.ts'
+import { readFailuresByApi } from './failed-reads.ts'
 import type { Fault } from './fault.ts'
 import { ClosedByFault, decodeReply, encodeReply, type MatchedRequest, reencodeRequest } from './matched-request.ts'
 import { type Body, partsOf, topicFieldsByApi, type TopicPart, withOnly } from './topic-parts.ts'
@@ -20,7 +20,7 @@ import { type Body, partsOf, topicFieldsByApi, type TopicPart, withOnly } from '
 /** Returns the reply to the failed request, or null if the fault does not apply to it. The caller then handles the request normally. */
 export function injectError(request: MatchedRequest, fault: Fault): Promise<ReplyChunks> | null {
   // Fetch, Metadata and OffsetFetch don't always list their topics, so the error is put into the broker's real response.
-  if (failedReads.has(request.api)) {
+  if (readFailuresByApi.has(request.api)) {
     const error = findError(request, request.body, fault)
     return error === undefined ? null : failRead(request, fault, error)
   }
@@ -147,7 +147,7 @@ async function failRead(request: MatchedRequest, fault: Fault, error: KafkaError
   if (reply === undefined) return reply
   const response = decodeReply(request, reply)
   if (fault.topic !== undefined && !mentionsFaultTopic(request, response)) return reply
-  const addError = failedReads.get(api)
+  const addError = readFailuresByApi.get(api)
   // Undefined if the response has nothing that the error applies to.
   const failedResponse: unknown = addError?.(response, { error, version: header.apiVersion, matchesTopic })
   return failedResponse !== undefined && request.takeHit() ? encodeReply(request, failedResponse) : reply

@@ -23,7 +23,7 @@ import {
   type PassOn,
   decodeReply,
 } from './matched-request.ts'
-import { failedReads as apisWithOptionalTopics } from './failed-reads.ts'
+import { readFailuresByApi } from './failed-reads.ts'
 import { matchesGroup } from './fault-targets.ts'
 import { injectError } from './inject-error.ts'
 import { asRequestFault, matchesRequestHeader, namesFaultTopic } from './request-selectors.ts'
@@ -125,7 +125,7 @@ export class RequestFaults {
     if (fault.error !== undefined) return injectError(request, fault)
     if (fault.topic !== undefined) {
       // Fetch, Metadata and OffsetFetch may name a topic only in their response, so the decision has to wait for the response.
-      if (apisWithOptionalTopics.has(request.api))
+      if (readFailuresByApi.has(request.api))
         return Promise.resolve(request.passOn(request.frame)).then(reply =>
           this.#disturbIfTopicNamed(active, request, reply, connection),
         )

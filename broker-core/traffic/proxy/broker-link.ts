@@ -20,8 +20,8 @@ import { FrameReader } from './frame-reader.ts'
 
 export const proxyClientId = 'brokerbench-proxy'
 export const responseBytesMax = 256 * 1024 * 1024
-/** The timeout of a graceful close, unrelated to the producer's `linger.ms`. A socket that is still open after this time is destroyed. */
-export const lingerMs = 30_000
+/** The timeout of a graceful close. A socket that is still open after this time is destroyed. */
+export const closeTimeoutMs = 30_000
 const correlationIdBytes = 4
 /** The range for the first correlation id of the proxy's own requests. It leaves room to count up within an int32. */
 const firstOwnIdMin = 2 ** 30
@@ -184,7 +184,7 @@ export class BrokerLink {
     this.#isEnding = true
     // If requests are being held back, the socket is closed when they have been written.
     if (this.#heldRequests === undefined) this.#socket.end()
-    const cancelCloseTimeout = this.#env.timers.after(lingerMs, () => this.#socket.destroy())
+    const cancelCloseTimeout = this.#env.timers.after(closeTimeoutMs, () => this.#socket.destroy())
     void this.closed.then(cancelCloseTimeout)
   }
 

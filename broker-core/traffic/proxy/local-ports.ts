@@ -1,5 +1,5 @@
 import { type Endpoint, type Listener, type Network, NetworkError, type Socket } from '../../kafka/env/network.ts'
-import { bootstrapNodeId, brokersMax } from './upstream.ts'
+import { bootstrapNodeId, proxiedBrokersMax } from './upstream.ts'
 
 const loopback = '127.0.0.1'
 const portChosenBySystem = 0
@@ -64,7 +64,7 @@ export class LocalPorts {
   async #listenFor(nodeId: number): Promise<Listener> {
     const { network, port: firstPort } = this.#options
     if (this.#isClosed) throw new Error('the proxy has ended')
-    if (this.#listeners.size > brokersMax) throw new Error(`the cluster has named more than ${brokersMax} brokers`)
+    if (this.#listeners.size > proxiedBrokersMax) throw new Error(`the cluster has named more than ${proxiedBrokersMax} brokers`)
     const listen = (port: number) => network.listen({ host: loopback, port }, socket => this.#options.accepted(socket, nodeId))
     if (nodeId === bootstrapNodeId || firstPort === portChosenBySystem) return await listen(firstPort)
     for (let tried = 0; tried < portsTriedMax && this.#lastPort < 65_535; tried += 1) {

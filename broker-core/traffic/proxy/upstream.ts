@@ -41,7 +41,7 @@ type Metadata = ResponseOf<typeof metadata>
 
 /** The node id of the proxy's bootstrap port, which leads to whichever broker responds. */
 export const bootstrapNodeId = -1
-export const brokersMax = 1_000
+export const proxiedBrokersMax = 1_000
 /** A Metadata request for no topics returns only the brokers and the cluster id. */
 const noTopics: MetadataTopics = []
 
@@ -72,10 +72,10 @@ export class Upstream {
       budget,
       ownPorts,
       clusterId: this.#clusterId,
-      addressesMax: brokersMax,
+      addressesMax: proxiedBrokersMax,
       env,
     })
-    this.#recentMetadata = new RecentMetadata(endpoint => this.#fetchMetadata(endpoint, noTopics), brokersMax, env.clock)
+    this.#recentMetadata = new RecentMetadata(endpoint => this.#fetchMetadata(endpoint, noTopics), proxiedBrokersMax, env.clock)
   }
 
   /**
@@ -103,7 +103,7 @@ export class Upstream {
   }
 
   learn(brokers: readonly BrokerAddress[]): void {
-    for (const { nodeId, host, port } of brokers) setNewest(this.#addresses, nodeId, { host, port }, brokersMax)
+    for (const { nodeId, host, port } of brokers) setNewest(this.#addresses, nodeId, { host, port }, proxiedBrokersMax)
   }
 
   addresses(): Endpoint[] {

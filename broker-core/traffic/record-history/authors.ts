@@ -22,11 +22,11 @@ export interface RecordCoordinates {
   readonly leaderEpoch: number
 }
 
-export type Author = Client['identity']
+export type ClientIdentity = Client['identity']
 
 /** The source of a run of produced records. */
 export interface Append {
-  readonly author: Author
+  readonly author: ClientIdentity
   readonly leaderEpoch: number
   readonly acks: number
   /**
@@ -55,7 +55,7 @@ export class AuthorTracker {
   }
 
   /** Returns the client that produced the record, or null if it is not known. */
-  of({ topic, partition, offset, leaderEpoch }: RecordCoordinates): Author | null {
+  of({ topic, partition, offset, leaderEpoch }: RecordCoordinates): ClientIdentity | null {
     const topicId = this.#topics.topicNamed?.(topic)?.topicId
     const runs = this.runs.all.filter(it => it.firstOffset <= offset && offset < it.endOffset && it.partition === partition)
     return runs.find(it => it.topicKey === topicId && it.source.leaderEpoch === leaderEpoch)?.source.author ?? null

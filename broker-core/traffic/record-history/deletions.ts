@@ -6,7 +6,7 @@ import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { deleteRecords } from '../../kafka/protocol/messages/21-delete-records.ts'
 import { type ApiObserver, type Exchange, observe } from '../exchange.ts'
-import type { Author } from './authors.ts'
+import type { ClientIdentity } from './authors.ts'
 import { extendRun, findTopicKeyByName, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 
 const runsMax = 2_000
@@ -22,7 +22,7 @@ const meansHighWatermark = (offset: number): boolean => offset < 0
 
 interface Deletion {
   /** The client. Null if it is not certain what was deleted. */
-  readonly author: Author | null
+  readonly author: ClientIdentity | null
   /** Exclusive. */
   readonly endOffset: number
   /** The deletion happened at some moment between these two times. */
@@ -31,7 +31,7 @@ interface Deletion {
 }
 
 export class DeletionTracker {
-  readonly runs = new OffsetRuns<Author | null>(runsMax)
+  readonly runs = new OffsetRuns<ClientIdentity | null>(runsMax)
   /** The callbacks that see each DeleteRecords request and its response. An `Exchange` is one such request with its client. */
   readonly observers: readonly ApiObserver[] = [
     observe(deleteRecords, {
@@ -40,13 +40,13 @@ export class DeletionTracker {
     }),
   ]
   readonly #topics: TopicLookup
-  readonly #provisionalRuns = new WeakMap<Exchange<typeof deleteRecords>, readonly Run<Author | null>[]>()
+  readonly #provisionalRuns = new WeakMap<Exchange<typeof deleteRecords>, readonly Run<ClientIdentity | null>[]>()
 
   constructor(topics: TopicLookup) {
     this.#topics = topics
   }
 
-  #addDeletion(key: PartitionKey, { author, endOffset, fromMs, toMs }: Deletion): Run<Author | null> {
+  #addDeletion(key: PartitionKey, { author, endOffset, fromMs, toMs }: Deletion): Run<ClientIdentity | null> {
     const run = this.runs.start(key, sourceKey, author, firstOffset, toMs)
     extendRun(run, endOffset, fromMs, toMs)
     return run

@@ -11,7 +11,7 @@ import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { truncateText } from '../activity-table.ts'
 import { type ApiObserver, type ConnectionFetches, type Exchange, observe } from '../exchange.ts'
-import type { Author } from './authors.ts'
+import type { ClientIdentity } from './authors.ts'
 import {
   extendRun,
   findTopicKey,
@@ -27,7 +27,7 @@ import { type SentRange, visitSentRanges } from './sent-ranges.ts'
 /** One connection that fetches one partition. */
 export interface PartitionFetcher {
   /** The identity of the client. */
-  readonly client: Author
+  readonly client: ClientIdentity
   /** Its `count` is the number of Fetch and ShareFetch requests on the connection so far. */
   readonly connection: ConnectionFetches
   readonly isReadCommitted: boolean

@@ -7,7 +7,7 @@ import type { Compression } from '../../kafka/env/codec.ts'
 import type { CommitTracker, LastCommit } from '../groups/commits.ts'
 import type { ApiObserver } from '../exchange.ts'
 import type { ObservedMembership, MemberTracker } from '../groups/members.ts'
-import { type Append, type Author, AuthorTracker } from './authors.ts'
+import { type Append, type ClientIdentity, AuthorTracker } from './authors.ts'
 import { DeletionTracker } from './deletions.ts'
 import { type Delivery, DeliveryTracker } from './deliveries.ts'
 import { type OffsetLookup, type OffsetMove, OffsetMoveTracker, type RejectedCommit } from './offset-moves.ts'
@@ -30,7 +30,7 @@ export interface TrafficHistory {
    * One run per DeleteRecords request and partition, whose source is the client. If the result of the request is unknown, the source is
    * null, and the run covers all offsets that may have been deleted.
    */
-  readonly deletions: readonly Run<Author | null>[]
+  readonly deletions: readonly Run<ClientIdentity | null>[]
   /** The batches that a broker has rejected in a Produce request. */
   readonly rejections: readonly RejectedBatch[]
   /** The members of consumer groups. A member's `ownerships` say which partitions were assigned to it, and when. */

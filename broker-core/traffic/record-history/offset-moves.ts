@@ -13,13 +13,13 @@ import { truncateText } from '../activity-table.ts'
 import { firstError } from '../groups/commits.ts'
 import { type ApiObserver, type Exchange, observe } from '../exchange.ts'
 import { findRequestedOffsets } from '../groups/offsets.ts'
-import type { Author } from './authors.ts'
+import type { ClientIdentity } from './authors.ts'
 import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 
 /** The source of a move's run: who committed. The run ends at the committed offset, or at -1 if the group has none. */
 export interface OffsetMove {
   readonly groupId: string
-  readonly client: Author
+  readonly client: ClientIdentity
   /** Empty for a client that is not a member. Null if the offset was only seen in an OffsetFetch response. */
   readonly memberId: string | null
   /** The committed offset before the run; null if it is unknown. */
@@ -30,7 +30,7 @@ export interface OffsetMove {
 /** The source of a lookup's run: who sent an OffsetFetch. The run is empty, and lies at the returned offset (-1 for none). */
 export interface OffsetLookup {
   readonly groupId: string
-  readonly client: Author
+  readonly client: ClientIdentity
   readonly connectionId: number
   /** How many partition assignments the connection had received so far. It shows whether there was a rebalance between two lookups. */
   readonly assignments: number
@@ -165,7 +165,7 @@ export class OffsetMoveTracker {
 }
 
 /** A run is not continued if the offset before it is unknown. The next commit then starts a new run, whose range is exact. */
-function canContinue({ source, endOffset }: Run<OffsetMove>, client: Author, memberId: string, offset: number): boolean {
+function canContinue({ source, endOffset }: Run<OffsetMove>, client: ClientIdentity, memberId: string, offset: number): boolean {
   const isSameCommitter = source.memberId === memberId && source.client === client
   const hasKnownStart = source.previous !== null
   return isSameCommitter && hasKnownStart && offset >= endOffset

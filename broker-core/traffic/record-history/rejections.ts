@@ -8,12 +8,12 @@ import { batchBaseTimestamp } from '../../kafka/records/batch-header.ts'
 import { CorruptRecords, openRecords } from '../../kafka/records/record-reader.ts'
 import { type ApiObserver, type Exchange, observe, resolveTopicName } from '../exchange.ts'
 import { isCompleteBatch } from '../consuming/delivered-batches.ts'
-import type { Author } from './authors.ts'
+import type { ClientIdentity } from './authors.ts'
 import { findTopicKey, type PartitionKey, type TopicLookup } from './offset-runs.ts'
 
 /** A batch that was not appended, with the producer that sent it. */
 export interface RejectedBatch extends PartitionKey {
-  readonly client: Author
+  readonly client: ClientIdentity
   readonly error: string
   readonly atMs: number
   /** Maps the keys of the batch's first records to their timestamps. A rejected record has no offset that could identify it. */

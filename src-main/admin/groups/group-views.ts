@@ -1,7 +1,7 @@
 // Builds what the UI and the CLI show of a group: its configs, a summary for lists, and the details with every member and partition.
 // The sampler polls every group in the background, and keeps each group's latest lag in a `GroupLagTracker`. Summaries use those
 // values. For the details, the offsets are fetched from the brokers.
-import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
+import { describeGroup, type GroupDetails } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
@@ -128,7 +128,7 @@ async function describeWithOffsets(
   client: KafkaClient,
   group: string,
   options: RetryOptions,
-): Promise<{ readonly description: GroupDescription; readonly committed: readonly Committed[] }> {
+): Promise<{ readonly description: GroupDetails; readonly committed: readonly Committed[] }> {
   const committed = committedOffsets(client, group, options)
   // This promise is not awaited for a share group, and must not cause an unhandled rejection.
   committed.catch(() => undefined)
@@ -161,7 +161,7 @@ function sortDistinct(partitions: readonly TopicPartition[]): TopicPartition[] {
 
 /** Summarizes the group from the values that were just fetched. Only the rates, which need several polls, come from the sampler. */
 function summarizeFreshGroup(
-  description: GroupDescription,
+  description: GroupDetails,
   partitions: readonly GroupPartition[],
   lagTracker: GroupLagTracker | undefined,
 ): GroupSummary {
@@ -176,7 +176,7 @@ function summarizeFreshGroup(
 }
 
 /** Returns the member id that owns each partition, by partition key. The members of a share group own none. */
-const indexOwners = (description: GroupDescription): Map<string, string> =>
+const indexOwners = (description: GroupDetails): Map<string, string> =>
   new Map(
     (description.type === 'share' ? [] : description.members).flatMap(member =>
       member.assignment.map(it => [toPartitionKey(it.topic, it.partition), member.memberId]),

@@ -1,5 +1,5 @@
 import { alterConfigs, type ConfigChange } from '../../../broker-core/client/admin/configs.ts'
-import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { createPartitions, createTopics, deleteTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -141,7 +141,7 @@ export async function emptyTopic(client: KafkaClient, topic: string, signal: Abo
   const ends = await listOffsets(client, queries, { signal })
   const failedLookup = ends.find(it => it.error !== 'NONE')
   if (failedLookup !== undefined) throw toClientError(failedLookup.error, '', { api: 'ListOffsets', topic })
-  const deleted = await deleteRecords(
+  const deleted = await deleteRecordsBefore(
     client,
     ends.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset })),
     { signal, timeoutMs: deleteRecordsTimeoutMs },

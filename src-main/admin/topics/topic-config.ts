@@ -1,7 +1,7 @@
 import { describeTopicConfigs, type ConfigValue } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { inMilliseconds } from '../../../broker-core/kafka/model/config-values.ts'
-import { topicConfigs as definitions } from '../../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfigDefinitions } from '../../../broker-core/kafka/model/topic-configs.ts'
 import type { ConfigDefinition, ConfigEntryView, ConfigSource } from '../../contract/views/topics.ts'
 
 const viewSources: Readonly<Record<ConfigValue['source'], ConfigSource>> = {
@@ -16,7 +16,7 @@ const viewSources: Readonly<Record<ConfigValue['source'], ConfigSource>> = {
   group: 'group',
 }
 
-const findDefinition = (name: string) => definitions.find(known => known.name === name)
+const findDefinition = (name: string) => topicConfigDefinitions.find(known => known.name === name)
 
 /** Returns a topic's effective configs. Those that are set on the topic come first. */
 export async function readTopicConfig(client: KafkaClient, topic: string, signal: AbortSignal): Promise<ConfigEntryView[]> {
@@ -48,7 +48,7 @@ export function inheritedValue(config: Pick<ConfigValue, 'name' | 'value' | 'sou
 
 /** The settings for a new topic. They come from a table in this project, because Kafka's protocol does not report their bounds. */
 export function configDefinitions(): ConfigDefinition[] {
-  return definitions.map(({ name, type, defaultValue, doc, oneOf, min, max }) => ({
+  return topicConfigDefinitions.map(({ name, type, defaultValue, doc, oneOf, min, max }) => ({
     name,
     type,
     defaultValue,

@@ -6,7 +6,7 @@ import type { Writable } from 'node:stream'
 import { createContext, type Dispatcher } from '../../base/calls/handlers.ts'
 import { cancelled, toFailure } from '../../base/failures.ts'
 import { messageOf } from '../../base/process/process-end.ts'
-import { valueOf as decodeIfEncoded } from '../../contract/encoded-json.ts'
+import { decodeIfEncoded } from '../../contract/encoded-json.ts'
 import type { Failure } from '../../contract/failure.ts'
 
 /** Connections beyond this number are closed. */

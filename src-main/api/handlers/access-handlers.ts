@@ -13,7 +13,7 @@ import {
   setPassword,
 } from '../../admin/access/access-control.ts'
 import { listTokens, createToken, expireToken, renewToken, fetchTokenHmac } from '../../admin/access/delegation-tokens.ts'
-import { evaluateAcls, operationsByResource as operations } from '../../admin/access/acl-verdicts.ts'
+import { evaluateAcls, operationsByResource } from '../../admin/access/acl-verdicts.ts'
 import type { Clusters } from '../../connections/clusters.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { asAdministrator } from '../../admin/brokers/secured-clients.ts'
@@ -41,10 +41,16 @@ export const accessHandlers = ({ clusters, host, monitors }: Workbench): Handler
       listScramUsers(client, { signal }),
     ])
     // The rules are the ACLs. They are 'hidden' if the user may not describe them, and null if the cluster has no authorizer.
-    if (isUnsupported(rules)) return { rules: null, rulesUnsupported: toFailure(rules).message, users, topics: [], operations }
-    if (rules === 'hidden') return { rules: null, areRulesHidden: true, users, topics: [], operations }
+    if (isUnsupported(rules))
+      return { rules: null, rulesUnsupported: toFailure(rules).message, users, topics: [], operations: operationsByResource }
+    if (rules === 'hidden') return { rules: null, areRulesHidden: true, users, topics: [], operations: operationsByResource }
     const topics = rules === null ? [] : [...(await fetchAllTopics(client, { signal })).topics.values()]
-    return { rules, users, topics: topics.flatMap(topic => (isInternal(topic) ? [] : [topic.name])).sort(), operations }
+    return {
+      rules,
+      users,
+      topics: topics.flatMap(topic => (isInternal(topic) ? [] : [topic.name])).sort(),
+      operations: operationsByResource,
+    }
   },
   async 'access.changeRules'({ connection, ...changes }, { signal }) {
     await changeAcls(clusters.client(connection), changes, { signal })

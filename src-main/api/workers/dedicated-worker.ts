@@ -3,7 +3,7 @@
 // job in a new worker, and gives that worker a "guard": instructions on how to find and skip the value.
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
-import { valueOf } from '../../contract/encoded-json.ts'
+import { decodeIfEncoded } from '../../contract/encoded-json.ts'
 import type { CacheLease } from '../../records/reading/cache/scan-cache.ts'
 import { noGuard, type CrashingValues, type DecodeGuard } from './decode-guard.ts'
 import type { RecordSource } from './messages.ts'
@@ -74,7 +74,7 @@ export function createDedicatedWorkers(workerOptions: DedicatedWorkerOptions): D
     async call(name, input, signal) {
       const runAttempt = (guard: DecodeGuard) =>
         withWorker(workerOptions, { signal, input, guard }, async function* (port, runSignal) {
-          yield valueOf(await port.call(name, input, runSignal))
+          yield decodeIfEncoded(await port.call(name, input, runSignal))
         })
       // The call is wrapped as a stream with one item, so that it shares the retry logic.
       for await (const result of retryAfterCrash(crashingValues, runAttempt)) return result

@@ -3,7 +3,7 @@
 import { cancelled } from '../../base/failures.ts'
 import { deferred } from '../../base/scheduling/async.ts'
 import type { OutputOf, ParsedOf } from '../../contract/contract.ts'
-import { valueOf as decodeIfEncoded } from '../../contract/encoded-json.ts'
+import { decodeIfEncoded } from '../../contract/encoded-json.ts'
 import type { WorkerPort } from './worker-link.ts'
 import { WorkerLost } from './worker-watch.ts'
 

@@ -2,7 +2,7 @@
 // of items. A transport, such as a window's message port or HTTP, passes requests to a dispatcher, which validates them and runs a handler.
 import { setMaxListeners } from 'node:events'
 import type { Bridge, CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
-import { type EncodedJson, valueOf } from '../../contract/encoded-json.ts'
+import { type EncodedJson, decodeIfEncoded } from '../../contract/encoded-json.ts'
 import { once } from '../once.ts'
 import type { Operation, Transport } from '../../contract/calls/common.ts'
 
@@ -79,7 +79,8 @@ export function createContext(callerId: string, signal: AbortSignal = new AbortC
 /** Returns a typed client of the API that calls a dispatcher in the same thread. `valueOf` decodes a result that is already JSON. */
 export function bridgeTo(dispatcher: Dispatcher, callerId: string): Bridge {
   return {
-    call: async (name, input, signal) => valueOf(await dispatcher.call(name, input, createContext(callerId, signal))) as never,
+    call: async (name, input, signal) =>
+      decodeIfEncoded(await dispatcher.call(name, input, createContext(callerId, signal))) as never,
     stream: (name, input, signal) => dispatcher.stream(name, input, createContext(callerId, signal)) as AsyncIterable<never>,
   }
 }

@@ -93,7 +93,7 @@ class ClusterFaultInjector implements FaultInjector {
   }
 
   /** Ends all faults without restarting brokers or moving coordinators back, because the whole cluster is stopping. */
-  abandon(): void {
+  endAllFaults(): void {
     this.#lifetime.abort()
     this.#lifetime = new AbortController()
     void this.#list.clear()

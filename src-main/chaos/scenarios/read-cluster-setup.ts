@@ -6,7 +6,7 @@
 // `YamlFields` wraps one YAML mapping. `whole(name, min, max, default)` reads an integer, `only` rejects all other fields, and
 // `refuse(name, message)` throws an error for a field.
 import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
-import { topicConfigs } from '../../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfigDefinitions } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { didYouMean, YamlFields } from '../../base/yaml/yaml-fields.ts'
 import { topicName } from '../../contract/calls/common.ts'
 import { serverProperties, serverPropertiesProblem } from '../../local-cluster/server-properties.ts'
@@ -29,7 +29,7 @@ export function readScenarioTopics(topicsMapping: YamlFields, brokers: number): 
       name,
       partitions: topic.whole('partitions', 1, partitionsMax, defaultPartitions),
       replicas: readReplicas(topic, brokers),
-      configs: readSettings(topic.fields('configs', '"configs"'), topicConfigs, topicConfigProblem),
+      configs: readSettings(topic.fields('configs', '"configs"'), topicConfigDefinitions, topicConfigProblem),
     }
   })
 }

@@ -33,7 +33,7 @@ import {
   describeExpectation,
 } from './scenario.ts'
 import { planFaults, ScenarioTimeline } from './timeline.ts'
-import { type RequestHistory, partitionKey, readRequestHistory, type Offsets } from './verdicts/run-evidence.ts'
+import { type RequestHistory, hashedPartitionKey, readRequestHistory, type Offsets } from './verdicts/run-evidence.ts'
 import { loadSampleEveryMs, OverloadDetector, sampleLoad } from './verdicts/overload.ts'
 import { type Evidence, inconclusive, type ScenarioVerdict, waiting, hasFailed } from './verdicts/verdict.ts'
 
@@ -206,7 +206,7 @@ export class ScenarioRun {
   /** Returns a function that reads the clients' requests so far from the journal. */
   #createHistoryReader(partitions: readonly TopicPartition[], startOffsets: Offsets): () => RequestHistory {
     const startOffsetsByKey = new Map(
-      partitions.map(it => [partitionKey(it), startOffsets.get(partitionName(it.topic, it.partition)) ?? 0]),
+      partitions.map(it => [hashedPartitionKey(it), startOffsets.get(partitionName(it.topic, it.partition)) ?? 0]),
     )
     return () => {
       if (this.#journal.hasOverflowed)

@@ -1,4 +1,4 @@
-import { command } from '../shell/command.ts'
+import { defineCommand } from '../shell/command.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { runCommand } from '../run-command.ts'
 
@@ -53,7 +53,7 @@ function skipJvmOptions(words: readonly string[]): readonly string[] {
   return words.slice(isValueOfNameOption ? firstOther + 1 : firstOther)
 }
 
-export const runClass = command({
+export const runClass = defineCommand({
   summary: "Runs the command that corresponds to one of Kafka's Java classes.",
   options: {},
   isLocal: true,

@@ -2,14 +2,17 @@ import { findRegistryFromOption } from '../connection/command-registry.ts'
 import { describeLocalTarget } from '../connection/default-folder.ts'
 import { commandDecoders, schemaOptions } from '../own/records/command-decoding.ts'
 import { usesRunningApp } from '../own/records/read-stats.ts'
-import { command } from '../shell/command.ts'
-import { flag, texts } from '../shell/options.ts'
+import { defineCommand } from '../shell/command.ts'
+import { flag, repeatableOption } from '../shell/options.ts'
 
-export const mcp = command({
+export const mcp = defineCommand({
   summary: 'Serves the Model Context Protocol on standard input and output, so that an agent can look into a cluster.',
   options: {
     'allow-writes': flag('offer tools that change the cluster; never on a read-only connection'),
-    decoder: texts('FILE', 'a JavaScript file with decode that the agent may choose, beside those added in the window'),
+    decoder: repeatableOption(
+      'FILE',
+      'a JavaScript file with decode that the agent may choose, beside those added in the window',
+    ),
     ...schemaOptions,
   },
   examples: ['', '-c staging', '--allow-writes'],

@@ -1,7 +1,7 @@
 // The `completion` command. `completion bash` prints a script for that shell. On each Tab, the script runs `completion candidates` with the
 // words that were typed so far, and that prints the suggestions for the last word, one per line.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
-import { command, type CommandContext, withAllTopics } from '../shell/command.ts'
+import { defineCommand, type CommandContext, withAllTopics } from '../shell/command.ts'
 import { allCommandNames, commandNames } from '../commands.ts'
 import { describeCommand } from '../help.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -28,7 +28,7 @@ compdef _brokerbench brokerbench
 `,
 }
 
-export const completion = command({
+export const completion = defineCommand({
   summary: 'Prints what a shell needs to complete commands, options, topics and groups.',
   options: {},
   isLocal: true,

@@ -7,19 +7,19 @@ import { formatManualCommand } from '../../shared/wording/manual-links.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import { type DiagnosisScope, type FindingLevel, toPublicFinding, type PublicFinding } from '../../contract/views/findings.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
-import { command } from '../shell/command.ts'
+import { defineCommand } from '../shell/command.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
 import { UsageFailure } from '../shell/failure.ts'
-import { flag, text, texts } from '../shell/options.ts'
+import { flag, text, repeatableOption } from '../shell/options.ts'
 
 /** From the most to the least severe. */
 const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 
-export const doctor = command({
+export const doctor = defineCommand({
   summary: 'Diagnoses a local cluster and its clients. Exits with status 1 if there is a problem, and 2 if the diagnosis fails.',
   options: {
     'fail-on': text('LEVEL', 'problem, risk or hint: the lowest level that results in status 1; default problem'),
-    ignore: texts(
+    ignore: repeatableOption(
       'ID[:CLIENT]',
       'leave out findings with this id, or only those of one client; * matches any id or part of a client id',
     ),

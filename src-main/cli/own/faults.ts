@@ -4,7 +4,7 @@ import type { FaultView } from '../../contract/views/faults.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
-import { command } from '../shell/command.ts'
+import { defineCommand } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { inGroup, flag, text, typedInteger } from '../shell/options.ts'
 
@@ -55,7 +55,7 @@ const actions = {
   url: 'print the address at which programs in any language add faults over HTTP',
 }
 
-export const faults = command({
+export const faults = defineCommand({
   summary: 'Makes a local cluster misbehave for a while: errors, delays, lost responses, slow disks, dead brokers.',
   options: faultOptions,
   actions,

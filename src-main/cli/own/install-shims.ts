@@ -4,14 +4,14 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join, resolve, win32 } from 'node:path'
 import { removePathSync } from '../../base/files/file-operations.ts'
 import { shellQuoted } from '../../shared/text/shell-text.ts'
-import { command } from '../shell/command.ts'
+import { defineCommand } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import { commandNames } from '../commands.ts'
 
 /** Every shim has this comment, by which it is recognized later. */
 const shimMarker = 'a command of Brokerbench'
 
-export const installShims = command({
+export const installShims = defineCommand({
   summary:
     "Writes kafka-topics.sh, kafka-topics and all the others into a folder, so that scripts which call Kafka's tools run unchanged.",
   options: {},

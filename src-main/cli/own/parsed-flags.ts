@@ -3,7 +3,7 @@
 // is "2". Mistakes are thrown as UsageFailure.
 import type { OwnCommand } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
-import { withAlias, flag, parseArguments, texts as repeatableOption } from '../shell/options.ts'
+import { withAlias, flag, parseArguments, repeatableOption } from '../shell/options.ts'
 import { parseWholeNumber } from '../../shared/text/typed-number.ts'
 
 export interface ParsedFlags {

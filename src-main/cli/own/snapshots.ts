@@ -2,7 +2,7 @@ import { formatAgo, formatBytes, plural } from '../../shared/text/numbers.ts'
 import type { ChangesSince, ListedSnapshot, RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
-import { command } from '../shell/command.ts'
+import { defineCommand } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag } from '../shell/options.ts'
 
@@ -16,7 +16,7 @@ const actions = {
 /** The timeout is long because, on a file system without hard links, a snapshot has to copy all log files. */
 const timeoutMs = 3_600_000
 
-export const snapshots = command({
+export const snapshots = defineCommand({
   summary: 'Saves and restores snapshots of a local cluster.',
   options: {
     replace: flag('with save: replace a snapshot that has this name'),

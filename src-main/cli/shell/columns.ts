@@ -1,7 +1,7 @@
 export const capitalized = (word: string): string => word.slice(0, 1).toUpperCase() + word.slice(1)
 
 /** A line of a table. Cells are padded to the width of their column and separated by a space. Width 0 means no padding. */
-export const row = (cells: readonly (string | number)[], widths: readonly number[]): string =>
+export const formatRow = (cells: readonly (string | number)[], widths: readonly number[]): string =>
   `${cells.map((cell, index) => String(cell).padEnd(widths[index] ?? 0)).join(' ')}\n`
 
 /** The width of a column that fits all `texts`, and at least `min`. */

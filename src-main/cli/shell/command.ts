@@ -82,7 +82,7 @@ export const sharedOptions = {
 }
 
 /** Defines a command. This only returns its argument, but lets TypeScript infer the types of the options in `run`. */
-export const command = <O extends Options>(definition: Command<O>): Command<O> => definition
+export const defineCommand = <O extends Options>(definition: Command<O>): Command<O> => definition
 
 /** Runs an action that is given as a plain word: `cluster cluster-id`. */
 export async function runAction<O extends Options>(

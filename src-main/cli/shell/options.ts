@@ -43,7 +43,7 @@ export const text = (placeholder: string, help: string): Option<string | undefin
 })
 
 /** An option that may be repeated. */
-export const texts = (placeholder: string, help: string): Option<readonly string[]> => ({
+export const repeatableOption = (placeholder: string, help: string): Option<readonly string[]> => ({
   takes: 'value',
   placeholder,
   help,

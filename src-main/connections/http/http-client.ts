@@ -7,7 +7,7 @@ import { type EndWrite, readOnlyError } from '../../../broker-core/client/write-
 import type { HttpAddress } from './http-address.ts'
 import { authorize } from './http-authorization.ts'
 import { boundedText, describeRequestError, HttpError, type HttpResponse } from './http-error.ts'
-import { isReadRequest } from './read-requests.ts'
+import { isHttpReadRequest } from './read-requests.ts'
 import { httpTargets, type HttpTarget } from './http-targets.ts'
 
 /** Sends requests to a REST service, using the first of its addresses that responds. */
@@ -88,7 +88,7 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
   }
   return {
     async request(path, options = {}) {
-      const reportOutcomeToGuard = isReadRequest(path, options) ? undefined : admitWrite(address, path, options)
+      const reportOutcomeToGuard = isHttpReadRequest(path, options) ? undefined : admitWrite(address, path, options)
       try {
         const text = await requestFromAny(path, options)
         reportOutcomeToGuard?.(undefined)

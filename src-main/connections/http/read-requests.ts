@@ -10,7 +10,7 @@ const registryLookups = [/^\/subjects\/[^/?]+(\?|$)/, /^\/compatibility\/subject
  * Whether a request leaves a schema registry, AWS Glue or Kafka Connect unchanged. Anything that is not listed counts as a write. That
  * includes validating a connector, which runs its code on a worker.
  */
-export function isReadRequest(path: string, { method = 'GET', headers }: Request): boolean {
+export function isHttpReadRequest(path: string, { method = 'GET', headers }: Request): boolean {
   if (method !== 'POST') return method === 'GET'
   return headers?.['x-amz-target'] === 'AWSGlue.GetSchemaVersion' || registryLookups.some(lookup => lookup.test(path))
 }

@@ -1,10 +1,10 @@
 // Handlers for the settings that name the brokers and the security protocol. A handler writes one pasted value into the draft of
 // the connection, and returns an error message if the value cannot be used. Example: `bootstrap.servers=SSL://a,b:9093` sets the
 // addresses `a:9092` and `b:9093`, and the protocol `tls`.
-import type { ConnectionDraft, SettingHandler } from './connection-draft.ts'
+import type { RecognizedSettings, SettingHandler } from './connection-draft.ts'
 import { readConstantName } from './security/sasl-settings.ts'
 
-type Protocol = NonNullable<ConnectionDraft['security']['protocol']>
+type Protocol = NonNullable<RecognizedSettings['security']['protocol']>
 
 const protocols: ReadonlyMap<string, Protocol> = new Map([
   ['PLAINTEXT', 'plaintext'],

@@ -84,7 +84,7 @@ export interface RegistryLoginOptions {
 }
 
 /** The settings that were recognized so far. */
-export interface ConnectionDraft {
+export interface RecognizedSettings {
   bootstrap?: readonly string[]
   /** Host and port of a broker, in texts that have them as separate settings. */
   host?: string
@@ -137,7 +137,7 @@ export interface ConnectionDraft {
   readonly warnings: string[]
 }
 
-export const createDraft = (): ConnectionDraft => ({
+export const createDraft = (): RecognizedSettings => ({
   security: {},
   oauth: {},
   oauthOptions: new Map(),
@@ -157,11 +157,11 @@ export const createDraft = (): ConnectionDraft => ({
 })
 
 /** Applies one value to the draft. Returns an error message if the value cannot be used. */
-export type SettingHandler = (value: string, draft: ConnectionDraft, setting: Setting) => string | undefined
+export type SettingHandler = (value: string, draft: RecognizedSettings, setting: Setting) => string | undefined
 
 /** Creates a handler that accepts every value and stores it with `set`. */
 export const createSetter =
-  (set: (draft: ConnectionDraft, value: string) => void): SettingHandler =>
+  (set: (draft: RecognizedSettings, value: string) => void): SettingHandler =>
   (value, draft) => {
     set(draft, value)
     return undefined

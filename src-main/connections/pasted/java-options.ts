@@ -7,7 +7,7 @@ import { toFailure } from '../../base/failures.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
 import {
   keepOnlyLineBreaks,
-  type ConnectionDraft,
+  type RecognizedSettings,
   createLineFinder,
   type Setting,
   type SettingHandler,
@@ -99,7 +99,7 @@ export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
 }
 
 /** Applies the section KafkaClient that was pasted, or else that of the JAAS file. Problems are added to the draft. */
-export async function readJaasFile(draft: ConnectionDraft, readFile: (path: string) => Promise<Uint8Array>): Promise<void> {
+export async function readJaasFile(draft: RecognizedSettings, readFile: (path: string) => Promise<Uint8Array>): Promise<void> {
   const { jaasFile, jaasSection: pastedSection, hasLoginModule, problems } = draft
   // As in Kafka, a login module from `sasl.jaas.config` takes precedence.
   if (hasLoginModule === true) return
@@ -132,7 +132,7 @@ export const moduleOfMechanism: Readonly<Record<string, string>> = {
  * Applies a login module to the draft, and returns a problem if that fails. If there are several modules, the mechanism selects one.
  * Kafka's default mechanism is GSSAPI.
  */
-function applyClientSection(sections: JaasSections, draft: ConnectionDraft): string | undefined {
+function applyClientSection(sections: JaasSections, draft: RecognizedSettings): string | undefined {
   const modules = sections.get('KafkaClient') ?? []
   if (modules.length === 0) return 'The JAAS settings have no login module in a section KafkaClient.'
   const moduleName = moduleOfMechanism[draft.security.mechanism ?? 'GSSAPI'] ?? ''

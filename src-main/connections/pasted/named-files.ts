@@ -3,7 +3,7 @@
 // private key, and `trusted` has all others.
 import { badInput, toFailure } from '../../base/failures.ts'
 import { readKeyStore, type StoreContents } from '../key-store.ts'
-import type { ConnectionDraft, NamedFile } from './connection-draft.ts'
+import type { RecognizedSettings, NamedFile } from './connection-draft.ts'
 
 /** Reads a file on this computer. Rejects if that fails. */
 export type ReadFile = (path: string) => Promise<Uint8Array>
@@ -13,7 +13,7 @@ export type ReadFile = (path: string) => Promise<Uint8Array>
  * that cannot be read, adds a problem to the draft. Returns the passwords of the unreadable files, which the user needs when
  * choosing them by hand.
  */
-export async function readNamedFiles(draft: ConnectionDraft, readFile: ReadFile): Promise<readonly string[]> {
+export async function readNamedFiles(draft: RecognizedSettings, readFile: ReadFile): Promise<readonly string[]> {
   const unreadFilePasswords: string[] = []
   for (const { file, storeContents } of listFiles(draft)) {
     const { path, password = null, keyPassword = null } = file
@@ -31,10 +31,10 @@ export async function readNamedFiles(draft: ConnectionDraft, readFile: ReadFile)
 }
 
 /** Writes the contents of a file into the draft. Throws if the file lacks what is needed. */
-type ContentsHandler = (contents: StoreContents, draft: ConnectionDraft) => void
+type ContentsHandler = (contents: StoreContents, draft: RecognizedSettings) => void
 
 /** Later files overwrite earlier ones, so a PEM file takes precedence over a key store. */
-function listFiles(draft: ConnectionDraft): readonly { file: NamedFile; storeContents: ContentsHandler }[] {
+function listFiles(draft: RecognizedSettings): readonly { file: NamedFile; storeContents: ContentsHandler }[] {
   // `ssl.key.password` is stored with the key store, but also decrypts a separate key file.
   const keyFile = { ...draft.keyFile, keyPassword: draft.keyStore.keyPassword ?? '' }
   return [

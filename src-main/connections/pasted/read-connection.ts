@@ -9,7 +9,7 @@
 import type { KerberosSettings } from '../../contract/views/app.ts'
 import type { PastedConnection, SettingSource } from '../../contract/views/pasted.ts'
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
-import { type ConnectionDraft, createDraft, type Setting } from './connection-draft.ts'
+import { type RecognizedSettings, createDraft, type Setting } from './connection-draft.ts'
 import { readSettingsText } from './formats/settings-text.ts'
 import { readJaasFile } from './java-options.ts'
 import { resolveKerberos } from './security/kerberos-settings.ts'
@@ -112,7 +112,7 @@ function assertAddressLimit(settings: readonly Setting[]): void {
  */
 function applySettings(
   settings: readonly KnownSetting[],
-  draft: ConnectionDraft,
+  draft: RecognizedSettings,
   followsJavaRules: (setting: Setting) => boolean,
 ): SettingSource[] {
   const usableSettings: KnownSetting[] = []
@@ -143,7 +143,7 @@ const findLostLineBreak = (known: KnownSetting): string | undefined =>
   runsIntoSecret(known) ? `${describeSetting(known.setting)} runs into further settings: put each on its own line.` : undefined
 
 function buildConnection(
-  { bootstrap, security, oauth, aws, secrets, registry }: ConnectionDraft,
+  { bootstrap, security, oauth, aws, secrets, registry }: RecognizedSettings,
   kerberos: KerberosSettings | undefined,
 ): Pick<PastedConnection, 'bootstrap' | 'security' | 'secrets' | 'registry'> {
   return {
@@ -162,7 +162,7 @@ function buildConnection(
 }
 
 /** Separate `host` and `port` settings are used only if the text has no bootstrap addresses. */
-function applyHostAndPort(draft: ConnectionDraft): void {
+function applyHostAndPort(draft: RecognizedSettings): void {
   const { host, port = '9092' } = draft
   if (host === undefined) return
   const hasPort = /:\d+$/.test(host)

@@ -2,7 +2,7 @@
 // value in the draft of the connection. `resolveRegistryLogin` then completes the login from its credentials source.
 // Example: with `basic.auth.credentials.source=SASL_INHERIT`, the registry gets the user and password of the brokers.
 import { addressInUrl } from '../registry/client.ts'
-import { type ConnectionDraft, type RegistryLoginOptions, type SettingHandler, createSetter } from './connection-draft.ts'
+import { type RecognizedSettings, type RegistryLoginOptions, type SettingHandler, createSetter } from './connection-draft.ts'
 
 /** Like every handler, this returns a message if the value is invalid, and otherwise undefined. */
 const applyUserInfo: SettingHandler = (value, { registry, secrets }, { name }) => {
@@ -45,7 +45,7 @@ export const registrySettings: Readonly<Record<string, SettingHandler>> = {
 }
 
 /** Completes the registry's login in the draft. If that is impossible, returns the reason. */
-type CredentialsSource = (draft: ConnectionDraft) => string | undefined
+type CredentialsSource = (draft: RecognizedSettings) => string | undefined
 
 /** Moves a user and password out of the URL, as in `https://ada:secret@host`. */
 const fromUrl: CredentialsSource = ({ registry, secrets }) => {
@@ -66,7 +66,7 @@ const fromSaslPassword: CredentialsSource = ({ registry, security: { mechanism, 
 
 /** Uses an OAuth token endpoint. As in Confluent's client, the registry's own options take precedence over inherited ones. */
 function fromEndpoint(
-  draft: ConnectionDraft,
+  draft: RecognizedSettings,
   inheritedOptions: { readonly [Name in keyof RegistryLoginOptions]?: string | null | undefined } = {},
 ): string | undefined {
   const getOption = (name: keyof RegistryLoginOptions) => draft.registryOptions[name] ?? inheritedOptions[name] ?? null
@@ -118,7 +118,7 @@ function chooseSource({ basicSource, bearerSource, ...oauthOptions }: RegistryLo
 }
 
 /** Applies the `credentials.source` of Confluent's clients. */
-export function resolveRegistryLogin(draft: ConnectionDraft): void {
+export function resolveRegistryLogin(draft: RecognizedSettings): void {
   const { registryOptions, registry, warnings } = draft
   const { kind, source } = chooseSource(registryOptions)
   const resolve = credentialsSources.get(`${kind} ${source}`)

@@ -1,7 +1,7 @@
 // Finds pasted settings that contradict each other, such as `sasl.username=alice` and `KAFKA_USER=bob`. Two settings conflict if
 // applying them in one order gives another connection than applying them in the other order.
 import { isDeepStrictEqual } from 'node:util'
-import { type ConnectionDraft, createDraft, isPropertyOrVariable, type Setting } from './connection-draft.ts'
+import { type RecognizedSettings, createDraft, isPropertyOrVariable, type Setting } from './connection-draft.ts'
 import { describeSetting, type KnownSetting } from './setting-names.ts'
 
 /**
@@ -58,7 +58,7 @@ function isConflict(one: KnownSetting, other: KnownSetting): boolean {
 }
 
 /** Applies the settings to an empty draft. Warnings are dropped, because their order would differ even without a conflict. */
-function applyInOrder(...settings: readonly KnownSetting[]): ConnectionDraft {
+function applyInOrder(...settings: readonly KnownSetting[]): RecognizedSettings {
   const draft = createDraft()
   for (const { apply, setting } of settings) apply(setting.value.trim(), draft, setting)
   return { ...draft, warnings: [] }

@@ -18,7 +18,7 @@ import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
 import type { TopicMarks } from '../views/topics.ts'
 import { call, connection, noInput, onConnection, onTopic, stream } from './common.ts'
 import { connectSettings } from './connect.ts'
-import { glue, registry, registryPort } from './registry.ts'
+import { glueSettings, registry, registryPort } from './registry.ts'
 import { route, tunnelSecrets } from './tunnel.ts'
 import { aws, kerberos, mechanism, oauth, pem } from './authentication.ts'
 
@@ -92,7 +92,7 @@ export const newConnection = z.object({
   secrets: secrets.nullable().default(null),
   registry: registry.nullable().default(null),
   connect: connectSettings.nullable().optional(),
-  glue: glue.nullable().optional(),
+  glue: glueSettings.nullable().optional(),
   /** The tunnel and address mappings through which the brokers are reached. */
   route: route.nullable().optional(),
   /** If true, the cluster is also polled while nobody is using it, so that its lag history has no gaps. */
@@ -113,7 +113,7 @@ export const changedConnection = z.object({
   secrets: secrets.nullable().optional(),
   registry: registry.nullable().optional(),
   connect: connectSettings.nullable().optional(),
-  glue: glue.nullable().optional(),
+  glue: glueSettings.nullable().optional(),
   route: route.nullable().optional(),
 })
 
@@ -127,7 +127,7 @@ export const connectionToTest = z.object({
   /** If given, these are tested as the last steps. */
   registry: registry.nullable().optional(),
   connect: connectSettings.nullable().optional(),
-  glue: glue.nullable().optional(),
+  glue: glueSettings.nullable().optional(),
 })
 
 const watchHealth = z.object({

@@ -79,4 +79,4 @@ export function stream<Item>() {
 }
 
 /** Marks a read that the user did not request. On a remote cluster, such reads skip what exceeds a download limit per topic. */
-export const inBackground = z.boolean().optional()
+export const backgroundReadFlag = z.boolean().optional()

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { replayRecordsMax } from '../limits.ts'
 import type { DeadLetterDetail, DeadLetterChunk, ReplayPlan, ReplayProgress, ReplayedRecords } from '../views/dead-letters.ts'
 import { call, offset, onTopic, partition, stream, topicName } from './common.ts'
-import { decoder, produceOne } from './records.ts'
+import { decoder, produceOneInput } from './records.ts'
 import { filter } from './search.ts'
 
 /** `PARTITION:OFFSET:CHECKSUM`, such as `0:42:1a2b3c4d`. */
@@ -35,7 +35,7 @@ const selectedRecords = onTopic.extend({
   /** If a key or value is text, encodes it in the format that the target topic's records have. Default: false. */
   encode: z.boolean().optional(),
   /** An edited key, value and headers, which are sent instead of the original ones. */
-  edited: produceOne.pick({ key: true, value: true, headers: true }).nullable().default(null),
+  edited: produceOneInput.pick({ key: true, value: true, headers: true }).nullable().default(null),
 })
 
 const replayRequest = selectedRecords

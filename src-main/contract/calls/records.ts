@@ -19,7 +19,7 @@ import type {
 } from '../views/records.ts'
 import type { InferredSchemas, TopicSchemas } from '../views/registry.ts'
 import type { RecordLocation } from '../views/storage.ts'
-import { inBackground, call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+import { backgroundReadFlag, call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { framings, messageNamings, schemaIdKinds } from '../envelope.ts'
 
 const int32Max = 2_147_483_647
@@ -90,7 +90,7 @@ const openRecords = onTopic.extend({
   valueDecoder: decoder.default('auto'),
   /** Includes the first page in the response, with at most this many rows. Null leaves it out. */
   firstRows: z.number().int().min(1).max(1_000).nullable().default(null),
-  inBackground,
+  inBackground: backgroundReadFlag,
 })
 
 const sessionId = z.string().min(1).max(64)
@@ -116,7 +116,7 @@ const recordLocation = z.object(recordAddress)
 
 const recordDetail = z.object({
   ...recordAddress,
-  inBackground,
+  inBackground: backgroundReadFlag,
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
   fields,
@@ -229,7 +229,7 @@ const partText = z
   })
   .nullable()
 
-export const produceOne = onTopic.extend({
+export const produceOneInput = onTopic.extend({
   /** Null uses the default partitioner (murmur2 of the key, otherwise the least recently used partition). */
   partition: partition.nullable().default(null),
   key: partText.default(null),
@@ -250,7 +250,7 @@ export const produceOne = onTopic.extend({
  * Key, value and header values may contain placeholders such as `{{counter}}` and `{{random 1 100}}`. They are listed in
  * `shared/placeholders.ts`.
  */
-const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true }).extend({
+const produceMany = produceOneInput.omit({ timestampMs: true, fillPlaceholders: true }).extend({
   /** The number of records to send. Null means one record or, with `file`, all of its lines. */
   count: z.number().int().min(1).max(1_000_000_000).nullable().default(null),
   /** Null means as fast as possible. */
@@ -274,7 +274,7 @@ const produceMany = produceOne.omit({ timestampMs: true, fillPlaceholders: true 
     .default(null),
 })
 
-const checkWrite = produceOne
+const checkWrite = produceOneInput
   .pick({ connection: true, topic: true, key: true, value: true, headers: true, fillPlaceholders: true })
   .extend({
     /** The first line of this file fills the placeholder `{{line}}`. */
@@ -328,7 +328,7 @@ export const recordsCalls = {
   'records.text': call<TextChunk>()(recordText, { writes: false }),
   /** The innermost field at a position of the text, or around some bytes. */
   'records.field': call<FieldLookup>()(recordField, { writes: false }),
-  'records.produce': call<Produced>()(produceOne, { writes: true }),
+  'records.produce': call<Produced>()(produceOneInput, { writes: true }),
   /** Checks whether a record has the same format as the topic's recent records, and matches its schemas. Nothing is written. */
   'records.checkWrite': call<WriteVerdict>()(checkWrite, { writes: false }),
   /**

@@ -14,7 +14,7 @@ import type {
   SubjectDetail,
   SubjectList,
 } from '../views/registry.ts'
-import { inBackground, call, onConnection, topicName } from './common.ts'
+import { backgroundReadFlag, call, onConnection, topicName } from './common.ts'
 import { pem } from './authentication.ts'
 
 const confluentCloudId = z.string().regex(/^[!-~]{1,1000}$/, 'must be an id such as lsrc-1 or pool-2, without spaces')
@@ -62,7 +62,7 @@ export const registry = z.object({
 })
 
 /** The schema registry of AWS Glue. */
-export const glue = z.object({
+export const glueSettings = z.object({
   region: z.string().regex(/^[a-z0-9-]{1,50}$/, 'must look like eu-west-1'),
   /** Where the AWS keys come from. `brokers` reuses those with which the connection authenticates to its brokers by AWS_MSK_IAM. */
   credentials: z.enum(['profile', 'environment', 'brokers', 'default']).default('profile'),
@@ -124,7 +124,7 @@ const findUses = onSubject.extend({
   /** Null means any version. */
   version: version.nullable().default(null),
   topics: z.array(topicName).max(200),
-  inBackground,
+  inBackground: backgroundReadFlag,
 })
 /**
  * Sets the compatibility level of a subject, or of the whole registry if `subject` is null. A null `level` resets a subject to the level

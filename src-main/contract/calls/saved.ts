@@ -3,13 +3,13 @@
 import { z } from 'zod'
 import { draftCharsMax, savedNameCharsMax } from '../limits.ts'
 import { call, noInput, onTopic, partition, stream, topicName } from './common.ts'
-import { decoder, produceOne } from './records.ts'
+import { decoder, produceOneInput } from './records.ts'
 import { viewColumns, viewOrder } from './view-layout.ts'
 
 const name = z.string().trim().min(1).max(savedNameCharsMax)
 
 /** A record to produce later. It has everything that `records.produce` needs, except for the connection and the timestamp. */
-const savedRecord = produceOne.omit({ connection: true, timestampMs: true }).extend({ name, fillPlaceholders: z.boolean() })
+const savedRecord = produceOneInput.omit({ connection: true, timestampMs: true }).extend({ name, fillPlaceholders: z.boolean() })
 export type SavedRecord = z.output<typeof savedRecord>
 
 const query = z.string().max(100_000)

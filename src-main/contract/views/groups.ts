@@ -50,7 +50,7 @@ export interface PastEnd {
   readonly partitionCount: number
 }
 
-export interface ListedGroup extends GroupSummary {
+export interface DiagnosedGroupSummary extends GroupSummary {
   /** The trend of the lag according to the group's diagnosis. It is steadier than `lagGrowthPerSecond`, a short-term rate. */
   readonly trend: LagTrend
   /** The rate of that trend, in records per second. In a listed group, `secondsToCatchUp` also follows the diagnosis. */
@@ -63,7 +63,7 @@ export interface ListedGroup extends GroupSummary {
 
 export interface GroupList {
   readonly asOfMs: number
-  readonly groups: readonly ListedGroup[]
+  readonly groups: readonly DiagnosedGroupSummary[]
   /** The total lag of all groups. */
   readonly lag: Lag
   /** What could not be read, as text. */
@@ -76,7 +76,7 @@ export interface GroupFinding extends Pick<Finding, 'id' | 'level' | 'sentence' 
   readonly hasBadge: boolean
 }
 
-export interface WatchedGroup extends ListedGroup {
+export interface WatchedGroup extends DiagnosedGroupSummary {
   readonly finding: GroupFinding | null
 }
 

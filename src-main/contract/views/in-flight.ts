@@ -53,5 +53,5 @@ export interface InFlight {
 /** The delivery count from which a record counts as repeatedly redelivered. A second delivery is an ordinary retry. */
 export const repeatedDeliveryMin = 3
 
-export const countRunRecords = (range: Pick<FlightRun, 'firstOffset' | 'lastOffset'>): number =>
+export const countRecordsInRange = (range: Pick<FlightRun, 'firstOffset' | 'lastOffset'>): number =>
   range.lastOffset - range.firstOffset + 1

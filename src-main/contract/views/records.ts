@@ -6,7 +6,7 @@ import type { SubjectVersion } from './registry.ts'
 import type { Envelope, ProtobufMessage } from '../envelope.ts'
 import type { Coverage } from '../coverage.ts'
 import type { z } from 'zod'
-import type { produceOne } from '../calls/records.ts'
+import type { produceOneInput } from '../calls/records.ts'
 
 /** Readable text for some bytes, shortened to fit into a row. */
 export interface Preview {
@@ -125,14 +125,14 @@ export interface RowBatch {
  * the previous one ended, so that no record is lost or repeated. For example, on partitions 0 and 1, the page from [10, 40] to [12, 41]
  * has offsets 10 and 11 of partition 0, and offset 40 of partition 1.
  */
-export type Cut = readonly number[]
+export type PageBoundary = readonly number[]
 
 export interface RecordSession {
   readonly session: string
   readonly topic: string
   readonly partitions: readonly SessionPartition[]
   /** Where reading starts. For the newest records, `records.page` reads backwards from here, otherwise forwards. */
-  readonly anchor: Cut
+  readonly anchor: PageBoundary
   readonly firstDirection: 'forward' | 'backward'
   readonly timestampType: 'create' | 'append' | 'unknown'
   /**
@@ -165,15 +165,15 @@ export interface SessionPartition {
 export interface RecordPage {
   readonly rows: readonly RecordRow[]
   /** The offsets before the first row. Read `backward` from here for earlier records. */
-  readonly start: Cut
+  readonly start: PageBoundary
   /** The offsets after the last row. Read `forward` from here for later records. */
-  readonly end: Cut
+  readonly end: PageBoundary
   /** True if there are no earlier records. */
   readonly atStart: boolean
   /** True if there are no later records yet. */
   readonly atEnd: boolean
   /** The current end offsets, in the order of the session's partitions. */
-  readonly endOffsets: Cut
+  readonly endOffsets: PageBoundary
   /** Descriptions of the partitions that could not be read. */
   readonly missing: readonly string[]
   /** The records that are left out or could not be decoded, and why. */
@@ -304,7 +304,7 @@ export interface TextChunk {
 }
 
 /** The options with which `records.produce` encodes the text of a key or value. */
-export type PartEncoding = Omit<NonNullable<z.output<typeof produceOne>['key']>, 'text'>
+export type PartEncoding = Omit<NonNullable<z.output<typeof produceOneInput>['key']>, 'text'>
 
 /** Says that a key or value does not match the topic's format, for example plain text in a topic of Avro records. */
 export interface WriteWarning {

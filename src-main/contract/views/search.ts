@@ -3,7 +3,7 @@
 // - `records.scan` filters a range of one topic.
 // - `records.tail`, the live view, delivers new records as they arrive.
 // In all of them, `coverage` says which records could not be searched, and why.
-import type { Cut, RecordRow } from './records.ts'
+import type { PageBoundary, RecordRow } from './records.ts'
 import type { TraceSpan } from '../../shared/fields/trace-headers.ts'
 import type { Coverage } from '../coverage.ts'
 
@@ -167,10 +167,10 @@ interface ScanRange extends OffsetRange {
   readonly nextOffset: number
 }
 
-/** An item of `records.tail`. A `Cut` is a position in a topic, with one offset per partition. */
+/** An item of `records.tail`. */
 export type TailItem =
   /** The live view has started. `from` has the first offset to read in each of `partitions`. */
-  | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: Cut }
+  | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: PageBoundary }
   | {
       readonly kind: 'rows'
       /** The new records. If there are too many to show, only the newest of them. */
@@ -180,7 +180,7 @@ export type TailItem =
       /** The sum of `seen` since the live view started. */
       readonly seenTotal: number
       /** The next offset to read in each partition. */
-      readonly next: Cut
+      readonly next: PageBoundary
       /** The size of the records that this live view keeps in memory. */
       readonly heldBytes: number
       /** Earlier rows whose transaction was open, and has ended since. */

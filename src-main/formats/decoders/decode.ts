@@ -16,13 +16,13 @@ import { encodedText } from './encoded-text.ts'
 import { describeSchemaUse, guardDecoder, previewOrHex, tryRecognise } from './guarded-decoding.ts'
 import { json } from './json.ts'
 import { messagePack } from './binary-json/message-pack.ts'
-import type { PartSpans } from './spans/field-spans.ts'
+import type { FieldPositions } from './spans/field-spans.ts'
 import { locateJsonFields, locatedBytesMax } from './spans/span-tree.ts'
 import { protobufTree } from './protobuf/protobuf-tree.ts'
 import { textWithSeparators, textDecoder, xml } from './text.ts'
 
 /** The name of a decoder, the decoder itself, or automatic choice. */
-export type DecoderChoice = DecoderName | 'auto' | Decoder
+export type DecoderOrName = DecoderName | 'auto' | Decoder
 
 /** The excluded names are not fixed decoders: they depend on the topic or on a text encoding, or stand for an empty value. */
 const schemalessDecoders: Readonly<
@@ -71,7 +71,7 @@ const wholeValue = true
 function chooseDecoder(
   bytes: Uint8Array,
   isWhole: boolean,
-  choice: DecoderChoice,
+  choice: DecoderOrName,
   topicDecoders: readonly Decoder[],
 ): SelectedDecoder {
   const chosen =
@@ -90,7 +90,7 @@ const previewBytes = 2_048
 const wholePreviewBytesMax = 65_536
 
 /** Decodes the value, or only its start, into one line for a row. */
-export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): Preview {
+export function decodePreview(bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[] = []): Preview {
   if (bytes.length === 0) return { text: '', truncated: false, decoder: 'empty', reason: 'no bytes', sizeBytes: 0 }
   const { bytesToDecode, isWhole, decoder, reason } = chooseForPreview(bytes, choice, topicDecoders)
   const { text, usedDecoder, problem } = previewOrHex(decoder, bytesToDecode, isWhole)
@@ -108,7 +108,7 @@ export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, topicDec
  * Returns the decoder for a preview, and the bytes to pass to it. The first bytes are enough to recognise text formats. All other
  * formats need the whole value, so the choice is repeated with all bytes unless there are too many.
  */
-function chooseForPreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[]) {
+function chooseForPreview(bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[]) {
   const isSmall = bytes.length <= previewBytes
   const start = isSmall ? bytes : bytes.subarray(0, previewBytes)
   const choiceFromStart = { bytesToDecode: start, isWhole: isSmall, ...chooseDecoder(start, isSmall, choice, topicDecoders) }
@@ -122,7 +122,7 @@ export const detectDecoder = (bytes: Uint8Array, topicDecoders: readonly Decoder
   bytes.length === 0 ? 'empty' : chooseForPreview(bytes, 'auto', topicDecoders).decoder.name
 
 /** Decodes the whole value, formatted for reading. `text` is cut to `detailCharsMax`; `decodeFormatted` returns all of it. */
-export function decodePart(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): DecodedPart {
+export function decodePart(bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[] = []): DecodedPart {
   const sizeBytes = bytes.length
   const alternatives = listAlternatives(bytes, topicDecoders)
   if (sizeBytes === 0)
@@ -170,14 +170,14 @@ function decodeAndValidate(decoder: Decoder, bytes: Uint8Array) {
 }
 
 /** The whole text, formatted for reading. Throws DecodeError. */
-export function decodeFormatted(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
+export function decodeFormatted(bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
   const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   return guardDecoder(decoder, () => decoder.decode(bytes))
 }
 
 /** The whole text in compact form. Throws DecodeError. */
-export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
+export function decodeCompact(bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
   const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   return guardDecoder(decoder, () => (decoder.compact ?? decoder.decode)(bytes))
@@ -187,7 +187,11 @@ export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDec
  * Locates each field, both in the decoded text and in the raw bytes. A *span* is the range of characters or bytes that one field occupies.
  * If the fields cannot be located, this returns the reason as a string. Throws DecodeError.
  */
-export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): PartSpans | string {
+export function partSpans(
+  bytes: Uint8Array,
+  choice: DecoderOrName,
+  topicDecoders: readonly Decoder[] = [],
+): FieldPositions | string {
   if (bytes.length === 0) return 'it is empty'
   if (bytes.length > locatedBytesMax) return `fields are only located in values of up to ${locatedBytesMax / 1_048_576} MiB`
   const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)

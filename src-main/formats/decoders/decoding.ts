@@ -7,7 +7,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
 import type { LogRecord, RecordContext } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
-import type { PartSpans } from './spans/field-spans.ts'
+import type { FieldPositions } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
 import { createInnerDecoding } from './inner-decoding.ts'
 import type { KnownEnvelopes } from './schemas/known-envelopes.ts'
@@ -41,7 +41,7 @@ export interface Decoding extends PoisonCheck {
   /** The whole text, formatted for reading. Throws DecodeError. */
   text(part: Part, bytes: Uint8Array, context?: RecordContext): string
   /** Where each field is in the text and in the bytes, or the reason why this is not known. Throws DecodeError. */
-  spans(part: Part, bytes: Uint8Array, context?: RecordContext): PartSpans | string
+  spans(part: Part, bytes: Uint8Array, context?: RecordContext): FieldPositions | string
   /** The whole text in compact form; JSON stays as it was written. Throws DecodeError. */
   compact(part: Part, bytes: Uint8Array, context?: RecordContext): string
   /** True when the decoded text differs from the bytes read as UTF-8. */
@@ -114,7 +114,7 @@ export interface PartReader {
   preview(bytes: Uint8Array, context: RecordContext | undefined): Preview
   whole(bytes: Uint8Array, context: RecordContext | undefined): DecodedPart
   text(bytes: Uint8Array, context: RecordContext | undefined): string
-  spans(bytes: Uint8Array, context: RecordContext | undefined): PartSpans | string
+  spans(bytes: Uint8Array, context: RecordContext | undefined): FieldPositions | string
   compact(bytes: Uint8Array, context: RecordContext | undefined): string
   isBinary(bytes: Uint8Array, context: RecordContext | undefined): boolean
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean

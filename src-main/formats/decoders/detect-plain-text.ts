@@ -1,9 +1,9 @@
 // Tells quickly whether a key, value or header is shown as plain UTF-8 text, so that callers can use its bytes without decoding them.
 // Full format detection is slow, so the common cases are decided from the bytes alone: ASCII is text, and a schema prefix is not.
 import { openBrace, openBracket } from '../json/json-bytes.ts'
-import { detectDecoder, type DecoderChoice } from './decode.ts'
+import { detectDecoder, type DecoderOrName } from './decode.ts'
 
-const textDecoders: ReadonlySet<DecoderChoice> = new Set<DecoderChoice>(['text', 'json', 'xml', 'empty'])
+const textDecoders: ReadonlySet<DecoderOrName> = new Set<DecoderOrName>(['text', 'json', 'xml', 'empty'])
 
 const confluentMagicByte = 0
 const glueMagicByte = 3
@@ -15,7 +15,7 @@ const space = 0x20
 const deleteCharacter = 0x7f
 
 /** `decoder` is the user's choice. The bytes matter only if it is `auto`. */
-export function isShownAsPlainText(bytes: Uint8Array, decoder: DecoderChoice): boolean {
+export function isShownAsPlainText(bytes: Uint8Array, decoder: DecoderOrName): boolean {
   if (decoder !== 'auto') return textDecoders.has(decoder)
   // No text starts like a schema id or the header of AWS Glue.
   if (bytes[0] === confluentMagicByte || bytes[0] === glueMagicByte) return false

@@ -3,7 +3,7 @@
 import type { RecordContext } from '../log-record.ts'
 import { hex } from './binary.ts'
 import { withConnectTypes } from './connect-avro.ts'
-import type { DecoderChoice } from './decode.ts'
+import type { DecoderOrName } from './decode.ts'
 import { DecodeError, type Decoder } from './decoder.ts'
 import type { ChosenDecoder, DecodingChoice, Part } from './decoding.ts'
 import type { RegistryHints } from './registry-hints.ts'
@@ -29,7 +29,7 @@ export interface PartReaderOptions {
  * Turns a choice such as `schema:Order` into the decoder of that schema, and returns any other choice unchanged. This runs for each value,
  * because the schema folder may change.
  */
-export const resolveChosenDecoder = ({ choice, chosen }: PartReaderOptions): DecoderChoice =>
+export const resolveChosenDecoder = ({ choice, chosen }: PartReaderOptions): DecoderOrName =>
   isLocalSchema(chosen) ? findLocalSchemaDecoder(choice.local, chosen.slice('schema:'.length)) : chosen
 
 const isLocalSchema = (chosen: string): chosen is `schema:${string}` => chosen.startsWith('schema:')

@@ -13,7 +13,7 @@ import { type AvroRecord, type AvroType, type AvroUnion, branchName } from '../d
 import { createBranchNaming } from '../decoders/avro/avro-union.ts'
 import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'
 import { fillAvroScalarPlan } from './avro-scalar-plan.ts'
-import { CompiledTypes, memberCharsMax } from './field-scan.ts'
+import { CompiledTypes, numberCharsMax } from './field-scan.ts'
 import type { NeedleMask, Needles } from './needles.ts'
 
 type Encoding = 'fixed-size' | 'varint' | 'length-prefixed' | 'enum' | 'record' | 'union' | 'array' | 'map'
@@ -156,18 +156,18 @@ function isSkippable(plan: ValuePlan): boolean {
 }
 
 /**
- * An upper bound for the JSON that a value adds by itself. `memberCharsMax` is enough for any number with its punctuation. The content of
+ * An upper bound for the JSON that a value adds by itself. `numberCharsMax` is enough for any number with its punctuation. The content of
  * strings and bytes, and nested values, are counted elsewhere.
  */
 function estimateTextChars(type: AvroType): number {
   if (type.kind === 'union') return findMax(type.branches.map(estimateBranchChars))
-  if (type.kind === 'enum') return memberCharsMax + findMax(type.symbols.map(symbol => JSON.stringify(symbol).length))
+  if (type.kind === 'enum') return numberCharsMax + findMax(type.symbols.map(symbol => JSON.stringify(symbol).length))
   // A decimal, which is stored as bytes, also needs room for its fraction.
   const mayBeDecimal = (type.kind === 'bytes' || type.kind === 'fixed') && type.logical !== undefined
-  if (!mayBeDecimal) return memberCharsMax
+  if (!mayBeDecimal) return numberCharsMax
   const { logicalType, scale } = type.attributes
   const fractionDigitsMax = logicalType === 'big-decimal' ? 1_000 : Math.max(0, Number(scale) || 0)
-  return memberCharsMax + fractionDigitsMax
+  return numberCharsMax + fractionDigitsMax
 }
 
 /** A branch may be shown with its name, inside a pair of braces. */

@@ -23,7 +23,7 @@ export const walkDepthMax = 64
 // JSON with the next two constants, and subtracts it from a budget.
 
 /** The most characters that a number and its punctuation take in the JSON. */
-export const memberCharsMax = 40
+export const numberCharsMax = 40
 /** The most characters that one level of indentation adds. */
 export const indentCharsMax = 4
 /** A value's budget is a base amount plus an amount per encoded byte, up to a maximum. */

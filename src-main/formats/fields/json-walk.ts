@@ -4,7 +4,7 @@
 // A `FieldScan` holds the input (`bytes`, up to `to`, and a DataView of them) and collects the values that are found.
 // A `PathTree` merges all paths by prefix: `user.id` and `user.name` are two children of one node `user`.
 import {
-  afterBlanks as skipWhitespace,
+  skipSpaceInline,
   skipAnyValue,
   closeBrace,
   colon,
@@ -44,7 +44,7 @@ export function compileJsonWalk(paths: PathTree): FieldWalk {
     if (end === to) return true
     // `bytes` is the whole batch, so the walk of a truncated object may have run on into the next record.
     if (end === failed || end > to) return false
-    const isOnlyWhitespaceLeft = skipWhitespace(bytes, end) >= to
+    const isOnlyWhitespaceLeft = skipSpaceInline(bytes, end) >= to
     return isOnlyWhitespaceLeft
   }
 }
@@ -66,15 +66,15 @@ function compileMembers(path: PathTree): readonly Member[] | undefined {
 function walkObject(scan: FieldScan, members: readonly Member[], from: number): number {
   const { bytes, view, to } = scan
   let seenMemberBits = 0
-  let at = skipWhitespace(bytes, from + 1)
+  let at = skipSpaceInline(bytes, from + 1)
   if (bytes[at] === closeBrace) return at + 1
   for (;;) {
     if (bytes[at] !== quote) return failed
     const nameEnd = findQuoteOrEscape(view, at + 1, to)
     if (bytes[nameEnd] !== quote) return failed
-    const colonAt = skipWhitespace(bytes, nameEnd + 1)
+    const colonAt = skipSpaceInline(bytes, nameEnd + 1)
     if (bytes[colonAt] !== colon) return failed
-    const valueAt = skipWhitespace(bytes, colonAt + 1)
+    const valueAt = skipSpaceInline(bytes, colonAt + 1)
     const index = findWantedMember(members, bytes, at + 1, nameEnd)
     if (index !== notWanted) {
       const bit = 1 << index
@@ -84,9 +84,9 @@ function walkObject(scan: FieldScan, members: readonly Member[], from: number): 
     }
     const end = index === notWanted ? skipValue(scan, valueAt) : walkMember(scan, members[index] as Member, valueAt)
     if (end === failed) return failed
-    at = skipWhitespace(bytes, end)
+    at = skipSpaceInline(bytes, end)
     if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : failed
-    at = skipWhitespace(bytes, at + 1)
+    at = skipSpaceInline(bytes, at + 1)
   }
 }
 

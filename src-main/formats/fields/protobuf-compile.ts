@@ -13,7 +13,7 @@ import type { FieldType, MessageType } from '../decoders/protobuf/parsing/proto-
 import { defaultText } from '../decoders/protobuf/protobuf-scalars.ts'
 import { isWellKnown } from '../decoders/protobuf/well-known-types.ts'
 import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'
-import { CompiledTypes, memberCharsMax } from './field-scan.ts'
+import { CompiledTypes, numberCharsMax } from './field-scan.ts'
 import type { NeedleMask, Needles } from './needles.ts'
 import { FieldOccurrences, seenBitsMax } from './protobuf-occurrences.ts'
 import { FieldPlan, MessagePlan } from './protobuf-plan.ts'
@@ -126,7 +126,7 @@ export class ProtobufCompiler {
 /** Returns an upper bound for the JSON of a field. It allows for the name, and for a number or the longest enum symbol. */
 function estimateTextChars({ key: nameJson, type }: FieldType): number {
   const symbols = typeof type === 'object' && type.kind === 'enum' ? [...type.names.values()] : []
-  return memberCharsMax + nameJson.length + symbols.reduce((max, { length }) => Math.max(max, length), 0)
+  return numberCharsMax + nameJson.length + symbols.reduce((max, { length }) => Math.max(max, length), 0)
 }
 
 /**

@@ -15,14 +15,7 @@ import type { MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
 import { TextBudget } from '../decoders/avro/avro-cursor.ts'
 import type { PathTree } from '../json/json-path.ts'
-import {
-  type FieldScan,
-  type FieldWalk,
-  indentCharsMax,
-  memberCharsMax as unknownFieldCharsMax,
-  giveUpPosition,
-  walkDepthMax,
-} from './field-scan.ts'
+import { type FieldScan, type FieldWalk, indentCharsMax, numberCharsMax, giveUpPosition, walkDepthMax } from './field-scan.ts'
 import type { Needles } from './needles.ts'
 import { ProtobufCompiler } from './protobuf-compile.ts'
 import type { FieldPlan, MessagePlan } from './protobuf-plan.ts'
@@ -85,7 +78,7 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
       if (!isShownAsUnknownField(plan, field)) return false
       scan.foundNeedles |= plan.unknownFieldNeedles
     }
-    textCharsMax += (field?.textCharsMax ?? unknownFieldCharsMax) + depth * indentCharsMax
+    textCharsMax += (field?.textCharsMax ?? numberCharsMax) + depth * indentCharsMax
     at = end
   }
   if (textCharsMax > scan.textCharsLeft) return false

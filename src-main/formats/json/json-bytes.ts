@@ -26,7 +26,7 @@ const lowerU = 0x75
 const firstNonAscii = 0x80
 const failed = -1
 
-/** Set whenever `afterSpace` skips white space. It lets `isCompactJson` validate and check for spaces in a single pass. */
+/** Set whenever `skipSpace` skips white space. It lets `isCompactJson` validate and check for spaces in a single pass. */
 let hasSkippedSpace = false
 
 /**
@@ -42,15 +42,15 @@ export function isCompactJson(bytes: Uint8Array): boolean {
  * Whether these UTF-8 bytes are one JSON object or array, without parsing it into values. Also false if it is nested too deeply to check.
  */
 export function isJsonText(bytes: Uint8Array): boolean {
-  const from = afterSpace(bytes, 0)
+  const from = skipSpace(bytes, 0)
   if (bytes[from] !== openBrace && bytes[from] !== openBracket) return false
   const end = afterValue(bytes, from)
-  return end !== failed && afterSpace(bytes, end) === bytes.length
+  return end !== failed && skipSpace(bytes, end) === bytes.length
 }
 
 // White space
 
-export function afterSpace(bytes: Uint8Array, from: number): number {
+export function skipSpace(bytes: Uint8Array, from: number): number {
   // Most JSON has no spaces, so this single comparison is usually enough.
   if ((bytes[from] as number) > space) return from
   let at = from
@@ -62,9 +62,9 @@ export function afterSpace(bytes: Uint8Array, from: number): number {
   }
 }
 
-/** Skips white space like `afterSpace`, but is small enough to be inlined. Most JSON has none, so this saves a call. */
-export const afterBlanks = (bytes: Uint8Array, at: number): number =>
-  at < bytes.length && (bytes[at] as number) <= space ? afterSpace(bytes, at) : at
+/** Skips white space like `skipSpace`, but is small enough to be inlined. Most JSON has none, so this saves a call. */
+export const skipSpaceInline = (bytes: Uint8Array, at: number): number =>
+  at < bytes.length && (bytes[at] as number) <= space ? skipSpace(bytes, at) : at
 
 // Objects and arrays
 
@@ -86,7 +86,7 @@ export function afterValue(bytes: Uint8Array, from: number): number {
       const closer = byte === openBrace ? closeBrace : closeBracket
       closerAtDepth[depth] = closer
       depth += 1
-      at = afterSpace(bytes, at + 1)
+      at = skipSpace(bytes, at + 1)
       const isEmpty = bytes[at] === closer
       if (!isEmpty) {
         at = afterNameIfInObject(bytes, at, depth)
@@ -98,7 +98,7 @@ export function afterValue(bytes: Uint8Array, from: number): number {
     }
     // 2. Skip the closing brackets that follow.
     while (depth > 0) {
-      at = afterSpace(bytes, at)
+      at = skipSpace(bytes, at)
       if (bytes[at] !== closerAtDepth[depth - 1]) break
       at += 1
       depth -= 1
@@ -106,7 +106,7 @@ export function afterValue(bytes: Uint8Array, from: number): number {
     if (depth === 0) return at
     // 3. An object or array is still open, so a comma must lead to its next value.
     if (bytes[at] !== comma) return failed
-    at = afterNameIfInObject(bytes, afterSpace(bytes, at + 1), depth)
+    at = afterNameIfInObject(bytes, skipSpace(bytes, at + 1), depth)
   }
   return failed
 }
@@ -121,8 +121,8 @@ function afterName(bytes: Uint8Array, from: number): number {
 }
 
 function afterColon(bytes: Uint8Array, from: number): number {
-  const at = afterSpace(bytes, from)
-  return bytes[at] === colon ? afterSpace(bytes, at + 1) : failed
+  const at = skipSpace(bytes, from)
+  return bytes[at] === colon ? skipSpace(bytes, at + 1) : failed
 }
 
 /** Skips the value of an object's member. Works like `afterValue`, with a fast path for strings and numbers, which most values are. */

@@ -5,7 +5,7 @@ import { isUtf8 } from 'node:buffer'
 import { formatCount } from '../../shared/text/numbers.ts'
 import {
   afterScalar,
-  afterSpace,
+  skipSpace,
   backslash,
   closeBrace,
   closeBracket,
@@ -40,11 +40,11 @@ export function findJsonError(bytes: Uint8Array, { allowsLines = false } = {}): 
 }
 
 function findSyntaxError(bytes: Uint8Array, allowsLines: boolean): JsonError | undefined {
-  let at = afterSpace(bytes, startOfText(bytes))
+  let at = skipSpace(bytes, startOfText(bytes))
   for (;;) {
     const end = skipValue(bytes, at)
     if (isError(end)) return end
-    at = afterSpace(bytes, end)
+    at = skipSpace(bytes, end)
     if (at === bytes.length) return undefined
     const startsNewLine = allowsLines && bytes.subarray(end, at).includes(lineFeed)
     if (!startsNewLine) return { kind: 'trailing', at, expected: 'the end' }
@@ -71,21 +71,21 @@ function skipValue(bytes: Uint8Array, from: number): number | JsonError {
       at = end
     } else {
       closers.push(closer)
-      at = afterSpace(bytes, valueAt + 1)
+      at = skipSpace(bytes, valueAt + 1)
       // The next pass reads the first element. An empty object or array has none, and is closed in step 2.
       const hasElements = bytes[at] !== closer
       if (hasElements) continue
     }
     // Step 2: close every object and array that ends here.
-    while (closers.length > 0 && bytes[afterSpace(bytes, at)] === closers.at(-1)) {
-      at = afterSpace(bytes, at) + 1
+    while (closers.length > 0 && bytes[skipSpace(bytes, at)] === closers.at(-1)) {
+      at = skipSpace(bytes, at) + 1
       closers.pop()
     }
     if (closers.length === 0) return at
     // Step 3: an object or array is still open, so a comma must follow.
-    at = afterSpace(bytes, at)
+    at = skipSpace(bytes, at)
     if (bytes[at] !== comma) return syntaxError(`a comma or ${closers.at(-1) === closeBrace ? '}' : ']'}`, at)
-    at = afterSpace(bytes, at + 1)
+    at = skipSpace(bytes, at + 1)
   }
 }
 
@@ -99,8 +99,8 @@ function skipName(bytes: Uint8Array, from: number): number | JsonError {
   if (bytes[from] !== quote) return syntaxError('a field name in double quotes', from)
   const end = skipScalar(bytes, from)
   if (isError(end)) return end
-  const at = afterSpace(bytes, end)
-  return bytes[at] === colon ? afterSpace(bytes, at + 1) : syntaxError('a colon', at)
+  const at = skipSpace(bytes, end)
+  return bytes[at] === colon ? skipSpace(bytes, at + 1) : syntaxError('a colon', at)
 }
 
 const escapeBytesMax = 6

@@ -1,5 +1,5 @@
 import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
-import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
+import { describeGroup, type GroupDetails } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { listOffsets, type OffsetAnswer } from '../../../broker-core/client/admin/offsets.ts'
@@ -14,7 +14,7 @@ import { TopicReader } from '../../records/reading/topic-reader.ts'
 import type { Isolation } from '../../records/reading/partition-source.ts'
 import { listApplicationTopics } from './topics.ts'
 
-export interface TopicPartitions {
+export interface ListedTopicPartitions {
   readonly name: string
   readonly topicId: string
   readonly partitions: readonly { readonly partition: number }[]
@@ -28,16 +28,16 @@ export type LogEnd = PartitionOffset & Pick<OffsetAnswer, 'error'>
  */
 export interface ClusterReader {
   /** Omits the topics that do not exist. */
-  describeTopics(names: readonly string[], signal: AbortSignal): Promise<readonly TopicPartitions[]>
+  describeTopics(names: readonly string[], signal: AbortSignal): Promise<readonly ListedTopicPartitions[]>
   /** Omits internal topics. */
   listTopicNames(): Promise<readonly string[]>
   openTopic(name: string, isolation: Isolation): Pick<TopicReader, 'read' | 'coverage'>
   /** The ends of the leaders' logs, including records that are not replicated yet. */
   readLogEnds(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<readonly LogEnd[]>
-  findGroup(groupId: string, signal: AbortSignal): Promise<GroupDescription | undefined>
+  findGroup(groupId: string, signal: AbortSignal): Promise<GroupDetails | undefined>
   listGroupIds(): Promise<readonly string[]>
   /** The committed offsets, or the start offsets of a share group. An offset of -1 means that there is none. */
-  readGroupOffsets(group: GroupDescription, signal: AbortSignal): Promise<readonly PartitionOffset[]>
+  readGroupOffsets(group: GroupDetails, signal: AbortSignal): Promise<readonly PartitionOffset[]>
   /** What the brokers have recorded about the requests of their clients. */
   readClientActivity(): Promise<ClientActivity>
   listBrokers(): readonly { readonly brokerId: number; readonly state: string }[]
@@ -66,7 +66,7 @@ export function createClusterReader(client: KafkaClient, host: Pick<ClusterHost,
   }
 }
 
-async function findGroup(client: KafkaClient, groupId: string, signal: AbortSignal): Promise<GroupDescription | undefined> {
+async function findGroup(client: KafkaClient, groupId: string, signal: AbortSignal): Promise<GroupDetails | undefined> {
   try {
     const group = await describeGroup(client, groupId, { signal })
     return group.state === 'Dead' ? undefined : group

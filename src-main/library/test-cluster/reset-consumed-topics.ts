@@ -3,7 +3,7 @@
 // Usually the records are just deleted. A topic whose *shape* (partition count and replication factor) must change is recreated instead.
 import type { ContinuedOffset } from '../../../broker-core/broker/cluster/broker.ts'
 import { alterConfigs, type ConfigChange, describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
-import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { deleteTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { abortHangingTransaction, describeProducers } from '../../../broker-core/client/admin/transactions.ts'
 import { offsetsAt } from '../../../broker-core/client/consumer/offsets-at.ts'
@@ -89,7 +89,7 @@ async function deleteRecordsAndResetConfigs(
 /** Retries, because a leader rejects the request until it has seen the new cleanup policy. */
 async function deleteBefore(client: KafkaClient, ends: EndOffsets): Promise<void> {
   const tryToDelete = async (): Promise<boolean> => {
-    const results = await deleteRecords(
+    const results = await deleteRecordsBefore(
       client,
       ends.map(({ offset, ...at }) => ({ ...at, beforeOffset: offset })),
     )

@@ -29,12 +29,12 @@ const restoreReasons: Reasons = {
   failed: 'the last restore failed halfway: restart Brokerbench, which completes it',
 }
 
-export function replacementGate() {
+export function createReplacementGate() {
   /** Why the gate is closed. Undefined while it is open. */
   let closedReason: string | undefined
   return {
-    /** Throws FailureError while the gate is closed. */
-    pass(): void {
+    /** Throws FailureError during a replacement, and after one has failed halfway. */
+    throwIfClosed(): void {
       if (closedReason !== undefined) throw refused(closedReason)
     },
     /** Runs `work` with the gate closed. If `work` fails after it has called `commit`, the gate stays closed. */
@@ -69,7 +69,7 @@ export interface ReplacementHost {
 
 /** What this file needs from the host. */
 export interface HostParts {
-  readonly gate: ReturnType<typeof replacementGate>
+  readonly gate: ReturnType<typeof createReplacementGate>
   /** The current brokers. */
   members(): ClusterMembers
   stop(): Promise<void>
@@ -78,7 +78,7 @@ export interface HostParts {
   readonly log: Pick<HostEvents, 'startOver'>
   readonly traffic: Pick<HostTraffic, 'forget'>
   /** Replaces `members` with the brokers of this shape, without starting them. */
-  adopt(shape: ClusterShape): void
+  replaceMembers(shape: ClusterShape): void
 }
 
 /** Stops the old brokers, replaces their files, and returns the shape of the new cluster. */
@@ -90,8 +90,8 @@ export type ReplaceBrokers = (
 ) => Promise<void>
 
 /** Returns the function that takes the three steps. `emit` notifies the rest of the app. */
-export function brokerReplacement(
-  { gate, members, stop, start, adopt, log, traffic }: HostParts,
+export function createBrokerReplacement(
+  { gate, members, stop, start, replaceMembers, log, traffic }: HostParts,
   preloadThreads: ((brokers: number) => void) | undefined,
   emit: (event: ClusterReplaced) => void,
 ): ReplaceBrokers {
@@ -118,7 +118,7 @@ export function brokerReplacement(
       const newShape = await replaceFiles(host)
       await traffic.forget()
       log.startOver(summary)
-      adopt(newShape)
+      replaceMembers(newShape)
     } catch (error) {
       const brokersToRestart = isCommitted ? [] : previouslyRunningBrokers.filter(({ view }) => view.state !== 'running')
       await Promise.allSettled(brokersToRestart.map(broker => broker.start()))

@@ -11,7 +11,7 @@ interface StartBarrier {
   during(work: () => Promise<void>): Promise<void>
 }
 
-export function startBarrier(run: RunBroker): StartBarrier {
+export function createStartBarrier(run: RunBroker): StartBarrier {
   /**
    * A starting broker delays client requests until its `admitClients` is called. These brokers are ready and are waiting for that call.
    * The value is the offset in the metadata log at which the broker became ready.

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { hasReason } from '../../base/failures.ts'
 import { discardPathSync, removePath } from '../../base/files/file-operations.ts'
-import { temporaryClusterPrefix as prefix } from '../../settings/directories.ts'
+import { temporaryClusterPrefix } from '../../settings/directories.ts'
 
 export interface TemporaryData {
   readonly folder: string
@@ -16,7 +16,7 @@ export interface TemporaryData {
 
 /** Creates a temporary data directory. */
 export function temporaryData(): TemporaryData {
-  const folder = mkdtempSync(join(tmpdir(), prefix))
+  const folder = mkdtempSync(join(tmpdir(), temporaryClusterPrefix))
   return { folder, remove: () => discardPathSync(folder, { recursive: true }) }
 }
 
@@ -54,7 +54,8 @@ const gracePeriodMs = 60_000
  */
 export async function removeOrphanedData(parent = tmpdir()): Promise<void> {
   const names = await readdir(parent).catch(() => [])
-  for (const name of names.filter(it => it.startsWith(prefix))) await removeIfOrphaned(join(parent, name)).catch(() => undefined)
+  for (const name of names.filter(it => it.startsWith(temporaryClusterPrefix)))
+    await removeIfOrphaned(join(parent, name)).catch(() => undefined)
 }
 
 async function removeIfOrphaned(folder: string): Promise<void> {

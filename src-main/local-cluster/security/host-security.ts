@@ -46,7 +46,7 @@ export interface HostSecurity {
   createMissingUsers(): Promise<void>
 }
 
-export function hostSecurity({ createUsers, members, ...options }: SecurityActions): HostSecurity {
+export function createHostSecurity({ createUsers, members, ...options }: SecurityActions): HostSecurity {
   let lastFault: InjectedFault | undefined
   const brokers = () => members().all()
   const applyInOrder = createChangeQueue()

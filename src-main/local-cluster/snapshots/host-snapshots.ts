@@ -43,7 +43,7 @@ interface SnapshotParts {
   readonly replaceBrokers: ReplaceBrokers
 }
 
-export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
+export function createHostSnapshots(parts: SnapshotParts): HostSnapshots {
   const changes = watched(0)
   let runningChange: Promise<unknown> | undefined
   let loadedStore: Promise<SnapshotStore> | undefined

@@ -1,6 +1,6 @@
 // Tells when a group committed past the record whose history is being explained. Brokers don't remember each commit, but merge consecutive
 // ones: if a member commits 150 and then 200 while its group is at 100, that is one series from 100 to 200.
-import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
+import type { ClientIdentity } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
 import { locateOffsetInRun, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 
@@ -12,7 +12,7 @@ export const nonMemberId = ''
 /** Consecutive commits by one client. */
 export interface CommitSeries {
   readonly groupId: string
-  readonly client: Author
+  readonly client: ClientIdentity
   /** Null if the series has no commits, and only records the offset that an OffsetFetch request returned. */
   readonly memberId: string | null
   /** The group's committed offset before the series; null if it is unknown. */

@@ -1,6 +1,6 @@
 // Works out when a record was deleted, and whether retention or a DeleteRecords request did it. The evidence is the DeleteRecords requests
 // that the brokers have observed, the timeline's retention events, and the log start offsets in Fetch responses.
-import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
+import type { ClientIdentity } from '../../../broker-core/traffic/record-history/authors.ts'
 import { locateOffsetInRun, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -10,7 +10,7 @@ import { attributeToClient, createEvent, type RecordEvidence } from './record-ev
 
 /** The result is unknown while the response is pending, or if its error code leaves open what was deleted. */
 type DeleteRequest =
-  | { readonly result: 'deleted'; readonly client: Author; readonly time: Period }
+  | { readonly result: 'deleted'; readonly client: ClientIdentity; readonly time: Period }
   | { readonly result: 'unknown'; readonly time: Period }
 
 /**

@@ -4,7 +4,7 @@
 // - `observation` is what the brokers saw of the group's fetches and commits. A delivery is a Fetch response that brought it the record.
 // - An interruption is an event after a delivery, such as a crash, that kept the group from committing or made it fetch again.
 // - `state.findings` are the problems that the app's diagnosis has found in the group. A finding may add its own sentence and fix.
-import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
+import type { ClientIdentity } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { Finding } from '../../contract/views/findings.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
 import { toVerdict } from '../diagnosis/finding.ts'
@@ -68,7 +68,7 @@ function explainSkip({ outOfRangeOffset, hasResumedWithoutOffset }: GroupObserva
 }
 
 /** Client libraries spell auto.offset.reset=earliest differently. */
-function adaptSettingToLibrary(wording: Wording, client: Author | undefined): Wording {
+function adaptSettingToLibrary(wording: Wording, client: ClientIdentity | undefined): Wording {
   // The APIs that a client calls can help to identify its library, but a record's history does not have them.
   const noKnownApis: never[] = []
   const library = client && identifyLibrary({ ...client, apis: noKnownApis })?.library

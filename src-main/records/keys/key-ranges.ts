@@ -12,7 +12,7 @@ import { unreadableNote } from '../reading/start-offsets.ts'
 import { findOffsetsAtTime } from '../reading/offset-lookups.ts'
 
 /** The part of a `keys.read` request that determines which offsets are read. */
-export type KeysRequest = Pick<ParsedOf<'keys.read'>, 'topic' | 'partitions' | 'isolation' | 'at' | 'since'>
+export type KeyRangesRequest = Pick<ParsedOf<'keys.read'>, 'topic' | 'partitions' | 'isolation' | 'at' | 'since'>
 
 export interface KeyRanges {
   /** All readable partitions, including empty ones. */
@@ -67,7 +67,7 @@ export async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetL
 
 interface OffsetLookup {
   readonly client: KafkaClient
-  readonly request: KeysRequest
+  readonly request: KeyRangesRequest
   /** The start and end offset of each readable partition. */
   readonly logs: readonly SessionPartition[]
   readonly signal: AbortSignal

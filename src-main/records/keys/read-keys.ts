@@ -15,7 +15,7 @@ import { KeyChanges } from './key-changes.ts'
 import type { KeyFilter } from './key-filter.ts'
 import { type Coverage, createGap } from '../../contract/coverage.ts'
 import { plural } from '../../shared/text/numbers.ts'
-import { type KeyRanges, type KeysRequest, resolveKeyRanges } from './key-ranges.ts'
+import { type KeyRanges, type KeyRangesRequest, resolveKeyRanges } from './key-ranges.ts'
 
 /** A million keys of 30 bytes need 75 MB, or 92 MB when two points in time are compared. */
 export const keysMax = 1_000_000
@@ -25,7 +25,7 @@ const recordsAtOnce = 16_384
 
 export interface KeyScanOptions {
   readonly client: KafkaClient
-  readonly request: KeysRequest
+  readonly request: KeyRangesRequest
   /** The user's search filter. The table marks the keys whose newest record matches it. */
   readonly filter: KeyFilter | undefined
   readonly signal: AbortSignal
@@ -122,7 +122,7 @@ async function scanChunk(fetched: FetchedChunk, scan: KeyScan): Promise<void> {
 /** Where a batch starts in its `bytes`, which hold only that batch. */
 const batchStart = 0
 
-const isVisible = ({ bytes, outcome }: FetchedBatch, isolation: KeysRequest['isolation']): boolean =>
+const isVisible = ({ bytes, outcome }: FetchedBatch, isolation: KeyRangesRequest['isolation']): boolean =>
   !batchIsControl(bytes, batchStart) && (isolation === 'read-uncommitted' || outcome !== 'aborted')
 
 const yieldToEventLoop = () => new Promise<void>(resolve => void setImmediate(resolve))

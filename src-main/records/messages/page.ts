@@ -1,6 +1,6 @@
-// Reads one page of the message table, by merging the records of several partitions. Each partition has a cursor. A `Cut` is a position
+// Reads one page of the message table, by merging the records of several partitions. Each partition has a cursor. A `PageBoundary` is a position
 // between records, given as one offset for each cursor: a page goes from one cut to the next. A session is a sequence of such pages.
-import type { Cut, RecordPage } from '../../contract/views/records.ts'
+import type { PageBoundary, RecordPage } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { PartitionCursor } from '../reading/partition-cursor.ts'
 import { sizeOf } from '../../formats/log-record.ts'
@@ -15,7 +15,7 @@ import { keyAndValue, MissingSchemas } from '../reading/missing-schemas.ts'
 export interface PageRequest {
   readonly direction: 'forward' | 'backward'
   /** The current offset of each cursor, in the same order as the cursors. */
-  readonly from: Cut
+  readonly from: PageBoundary
   readonly count: number
   /** Limits the size of the rows that are sent to the UI. */
   readonly bytesMax: number
@@ -24,7 +24,7 @@ export interface PageRequest {
    * The offset at which each cursor started the session. A partition that is still at that offset hasn't been shown yet. If omitted, rows
    * are ordered by timestamp alone.
    */
-  readonly anchor?: Cut
+  readonly anchor?: PageBoundary
 }
 
 /** Records stay in memory until the whole page is built, so a page of large records has fewer rows. */

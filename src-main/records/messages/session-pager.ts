@@ -1,9 +1,9 @@
 // Reads the pages of one browsing session, which is a view of a topic that the user pages through forwards or backwards.
-// A page merges the records of one cursor per partition. It begins and ends at a `Cut`, which is a list with one offset for each partition.
+// A page merges the records of one cursor per partition. It begins and ends at a `PageBoundary`, which is a list with one offset for each partition.
 // Example: a forward page goes from [10, 40] to [35, 65]. If the next one starts at [35, 65], it continues with the same cursors, which
 // have already prefetched its records.
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { Cut, RecordPage } from '../../contract/views/records.ts'
+import type { PageBoundary, RecordPage } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { reasonOf } from '../../base/failures.ts'
 import {
@@ -46,7 +46,7 @@ export interface PagedView {
   readonly decoding: Decoding
   readonly columns: RowColumns
   /** The offsets at which the session started. Undefined for a time range, whose rows are ordered by timestamp alone. */
-  readonly anchor: Cut | undefined
+  readonly anchor: PageBoundary | undefined
 }
 
 export class SessionPager {
@@ -55,7 +55,10 @@ export class SessionPager {
   /** The start and end offset of each partition, as of the last page. */
   readonly #bounds: PartitionBounds[]
   /** For each direction: the cursors of the last page, and the cut at which they have stopped. */
-  readonly #lastCursors = new Map<PageRequest['direction'], { readonly cursors: readonly PartitionCursor[]; readonly cut: Cut }>()
+  readonly #lastCursors = new Map<
+    PageRequest['direction'],
+    { readonly cursors: readonly PartitionCursor[]; readonly cut: PageBoundary }
+  >()
   /** Partitions that the current page could not read, with the reasons. */
   #missing: string[] = []
   /** Resolves when the previous page has ended, with or without success. */

@@ -19,7 +19,7 @@ export type ProduceRequest = Pick<ParsedOf<'records.produce'>, 'key' | 'value' |
 type Encode = (text: string) => Uint8Array
 
 /** A record that is ready to be sent. */
-export interface EncodedRecord {
+export interface SerializedRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
@@ -34,7 +34,7 @@ export interface PartEncoders {
 }
 
 /** Encodes a record as the user typed it. Throws BAD_INPUT with the name of the field. */
-export const encodeTypedRecord = (request: ProduceRequest, encoders?: PartEncoders): EncodedRecord => ({
+export const encodeTypedRecord = (request: ProduceRequest, encoders?: PartEncoders): SerializedRecord => ({
   key: encodePart(request.key, 'key', encoders),
   value: encodePart(request.value, 'value', encoders),
   headers: withEnvelopeHeaders(
@@ -51,18 +51,18 @@ export const encodeTypedRecord = (request: ProduceRequest, encoders?: PartEncode
  * another record, and may still name that record's schema.
  */
 export function withEnvelopeHeaders(
-  headers: EncodedRecord['headers'],
+  headers: SerializedRecord['headers'],
   encoders: PartEncoders | undefined,
-): EncodedRecord['headers'] {
+): SerializedRecord['headers'] {
   const withKeyEnvelope = applyEncoderHeaders(headers, 'key', encoders?.get('key'))
   return applyEncoderHeaders(withKeyEnvelope, 'value', encoders?.get('value'))
 }
 
 function applyEncoderHeaders(
-  headers: EncodedRecord['headers'],
+  headers: SerializedRecord['headers'],
   part: 'key' | 'value',
   encoder: PartEncoder | undefined,
-): EncodedRecord['headers'] {
+): SerializedRecord['headers'] {
   // A part that names no schema of a registry, such as plain text or Avro without a prefix, leaves the record's headers alone.
   if (encoder?.headers === undefined) return headers
   // If the encoder puts the schema id in a prefix, its list is empty. The old headers that name a schema must be removed even then.

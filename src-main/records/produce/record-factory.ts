@@ -3,12 +3,12 @@
 // A `TemplateContext` has the values that vary from record to record, such as the current time.
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { type EncodedRecord, encodePart, type PartEncoders, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
+import { type SerializedRecord, encodePart, type PartEncoders, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
 import { startGenerating } from './samples/generated-parts.ts'
 import { compileTemplate, type TemplateContext, type Template } from './template.ts'
 
 type ProduceManyRequest = ParsedOf<'records.produceMany'>
-export type BytesToSend = Omit<ProducerRecord<Uint8Array, Uint8Array>, keyof EncodedRecord> & EncodedRecord
+export type BytesToSend = Omit<ProducerRecord<Uint8Array, Uint8Array>, keyof SerializedRecord> & SerializedRecord
 
 /**
  * Returns a function that creates one record per call. Throws BAD_INPUT for an invalid template. The returned function throws BAD_INPUT

@@ -4,7 +4,7 @@ import type { ValueTest } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
 import { zoneOffsetMs } from '../../shared/time/time-zone.ts'
-import { decimalOf } from '../search/filters/exact-compare.ts'
+import { parseExactDecimal } from '../search/filters/exact-compare.ts'
 import { isDate, parseBound, type QuerySettings } from '../search/filters/value-test.ts'
 import type { Term } from './query-terms.ts'
 
@@ -81,7 +81,7 @@ function describePattern(pieces: readonly string[]): string {
 
 function describeComparison({ operator, operand }: Extract<ValueTest, { kind: 'compare' }>, settings: QuerySettings): string {
   if (operator === '=') return `= ${formatOperand(operand)}`
-  const isNumber = decimalOf(operand) !== undefined
+  const isNumber = parseExactDecimal(operand) !== undefined
   if (isNumber) return `${operator} ${operand}`
   // An operand that is not a number is read as a time if possible, and otherwise compared as text.
   const timeMs = parseBound(operator, operand, settings)

@@ -3,7 +3,7 @@
 // a sample of the records, and `watched.hasMatched` says whether the condition has matched any record during the search.
 import { type Condition, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { normalizeField } from '../../shared/query/query-text.ts'
-import { decimalOf } from '../search/filters/exact-compare.ts'
+import { parseExactDecimal } from '../search/filters/exact-compare.ts'
 import { parseBound } from '../search/filters/value-test.ts'
 import {
   type ConditionContext,
@@ -59,7 +59,7 @@ export const checkBoundType: ConditionRule = context => {
 function diagnoseBoundType(context: ConditionContext, { operator, operand }: RangeBound): TermDiagnosis | undefined {
   const { query, field, values } = context
   const isTime = parseBound(operator, operand, query.settings) !== undefined
-  const isNumber = decimalOf(operand) !== undefined
+  const isNumber = parseExactDecimal(operand) !== undefined
   const isText = !isTime && !isNumber
   if (values.kind === 'time' && !isTime && !yearAndMonth.test(operand)) {
     const summary = `${field} holds times, but “${operand}” cannot be read as a time. Write 2026-01-31 14:03, -15m or "1 hour ago".`
@@ -82,7 +82,8 @@ const naturalOrder = new Intl.Collator('en', { numeric: true })
 export const checkAlphabeticalOrder: ConditionRule = context => {
   const { condition, query, typedCondition, values } = context
   const textBounds = listRangeBounds(condition).filter(
-    ({ operator, operand }) => decimalOf(operand) === undefined && parseBound(operator, operand, query.settings) === undefined,
+    ({ operator, operand }) =>
+      parseExactDecimal(operand) === undefined && parseBound(operator, operand, query.settings) === undefined,
   )
   if (values.kind !== 'text' || textBounds.length === 0) return undefined
   if (!textBounds.some(({ operand }) => isAlphabeticalOrderMisleading(values, operand))) return undefined

@@ -6,7 +6,7 @@ import { formatOperand } from '../../shared/query/query-text.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { JsonToken } from '../../formats/json/json-path.ts'
-import { decimalOf } from '../search/filters/exact-compare.ts'
+import { parseExactDecimal } from '../search/filters/exact-compare.ts'
 import { compileValueTest, createTimeReader, looksLikeDate, type QuerySettings, toText } from '../search/filters/value-test.ts'
 import { formatLocalTime } from './describe-term.ts'
 
@@ -95,7 +95,7 @@ export class SampledValues {
 function findKind(texts: readonly string[], field: RecordField): SampledValues['kind'] {
   if (texts.length === 0) return 'none'
   if (field.root === 'timestamp' || texts.every(looksLikeDate)) return 'time'
-  return texts.every(text => decimalOf(text) !== undefined) ? 'number' : 'text'
+  return texts.every(text => parseExactDecimal(text) !== undefined) ? 'number' : 'text'
 }
 
 const keepDigits = (text: string): string => text.replaceAll(/\D/g, '')

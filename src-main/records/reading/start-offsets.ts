@@ -4,7 +4,7 @@
 import type { ClientErrorCode } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { Cut, SessionPartition } from '../../contract/views/records.ts'
+import type { PageBoundary, SessionPartition } from '../../contract/views/records.ts'
 import { badInput, plainReason } from '../../base/failures.ts'
 import { formatPartitions } from '../../contract/coverage.ts'
 import type { HeldOffsets } from './end-offsets.ts'
@@ -19,7 +19,7 @@ export interface StartOffsets {
   /** The start and end offset of each partition, narrowed to the time range. */
   readonly partitions: readonly SessionPartition[]
   /** The offset at which reading starts, in the order of `partitions`. */
-  readonly anchor: Cut
+  readonly anchor: PageBoundary
   readonly firstDirection: 'forward' | 'backward'
   /** Explains why the user may not see the records that they expect. */
   readonly note: string | null

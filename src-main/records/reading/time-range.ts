@@ -19,19 +19,19 @@ export const lateOffsetsOfAll = 100_000
 export const lateOffsets = (partitions: number): number =>
   Math.max(lateOffsetsMin, Math.min(lateOffsetsMax, Math.floor(lateOffsetsOfAll / Math.max(1, partitions))))
 
-export type TimeRange = Pick<ParsedOf<'records.open'>, 'start' | 'untilMs'>
+export type RequestedTimeRange = Pick<ParsedOf<'records.open'>, 'start' | 'untilMs'>
 
 /**
  * Returns the timestamps by which records are filtered; `untilMs` is exclusive. A range without an end is not filtered at all: it has
  * every record from its start offset on, even one with an earlier timestamp.
  */
-export const timeBoundsOf = ({ start, untilMs }: TimeRange): { readonly fromMs: number; readonly untilMs: number } => ({
+export const timeBoundsOf = ({ start, untilMs }: RequestedTimeRange): { readonly fromMs: number; readonly untilMs: number } => ({
   fromMs: untilMs !== null && start.kind === 'time' ? start.timestampMs : Number.NEGATIVE_INFINITY,
   untilMs: untilMs ?? Number.POSITIVE_INFINITY,
 })
 
 /** Returns a predicate for records in the range. Damaged records always pass, because their timestamps are unknown. */
-export function inTimeRange(range: TimeRange): (record: Pick<LogRecord, 'timestampMs' | 'damage'>) => boolean {
+export function inTimeRange(range: RequestedTimeRange): (record: Pick<LogRecord, 'timestampMs' | 'damage'>) => boolean {
   const { fromMs, untilMs } = timeBoundsOf(range)
   return ({ timestampMs, damage }) => damage !== undefined || (timestampMs >= fromMs && timestampMs < untilMs)
 }

@@ -12,7 +12,7 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { buildPathTree, findExactValues, type JsonToken } from '../../formats/json/json-path.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
-import { decimalOf as parseDecimal, compareDecimals, formatExactDecimal } from './filters/exact-compare.ts'
+import { parseExactDecimal, compareDecimals, formatExactDecimal } from './filters/exact-compare.ts'
 import type { RecordFields } from './record-fields.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 
@@ -198,7 +198,7 @@ export function parseNumber(token: string): CanonicalValue {
   const number = Number(token)
   if (String(number) === token) return number
   // A number that is very long, or has an extreme exponent, is not normalized.
-  const decimal = token.length <= charsMax ? parseDecimal(token) : undefined
+  const decimal = token.length <= charsMax ? parseExactDecimal(token) : undefined
   if (decimal === undefined) return shorten(token)
   const isExactAsDouble = compareDecimals(String(number), token) === 0
   if (isExactAsDouble) return number

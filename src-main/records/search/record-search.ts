@@ -10,7 +10,7 @@ import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { recordsOfBatch, createDamageCount } from '../reading/batch-records.ts'
 import type { Isolation } from '../reading/partition-source.ts'
-import type { TimeRange } from '../reading/time-range.ts'
+import type { RequestedTimeRange } from '../reading/time-range.ts'
 import type { CountingFilter } from './filters/counting-filter.ts'
 import { DecompressAhead } from './decompress-ahead.ts'
 import { createEventLoopPause, type EventLoopPause } from './event-loop-pause.ts'
@@ -22,7 +22,7 @@ import { createRegexTimeout, type RunWithTimeout } from './filters/regex-timeout
 export interface SearchOptions {
   readonly clock: Clock
   readonly filter: CountingFilter
-  readonly range: TimeRange & { readonly isolation: Isolation }
+  readonly range: RequestedTimeRange & { readonly isolation: Isolation }
   readonly compression: Compression
   readonly regexTimeoutMs?: number | undefined
   /**

@@ -2,7 +2,7 @@
 // the work. This file merges the items of such successive workers, so that the UI sees one uninterrupted stream.
 // Example: the first worker reports 600 of 1,000 offsets and dies. The second is given the other 400, and its 100 are reported as 700.
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { RecordRow, Cut as PartitionOffsets } from '../../contract/views/records.ts'
+import type { RecordRow, PageBoundary } from '../../contract/views/records.ts'
 import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
 import { createGap, findLastingGaps, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../contract/coverage.ts'
 import { type ExplainedPart, mergeExplanations, noExplanation } from '../../shared/query/explanation.ts'
@@ -135,7 +135,7 @@ function combineDamage(earlier: DamageSummary | undefined, current: DamageSummar
 /** Combines the tails of successive workers, each resuming after a crashed one. */
 interface ResumableTail {
   /** Call it when a worker starts. Returns the offset of each partition at which it starts, or null to start with new records. */
-  from(): PartitionOffsets | null
+  from(): PageBoundary | null
   /** Converts an item from the current worker into an item of the whole tail. Returns undefined for a duplicate. */
   take(item: TailItem): TailItem | undefined
 }
@@ -150,7 +150,7 @@ interface TailTotals {
   readonly explained: ExplainedPart
 }
 
-export function createResumableTail(startOffsets: PartitionOffsets | null = null): ResumableTail {
+export function createResumableTail(startOffsets: PageBoundary | null = null): ResumableTail {
   let resumeOffsets = startOffsets
   let knownPartitionCount = 0
   let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, explained: { scanned: 0, explanation: noExplanation } }

@@ -10,7 +10,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { type Coverage, createGap, formatPartitions, type Gap, listGaps } from '../../contract/coverage.ts'
 import { plural } from '../../shared/text/numbers.ts'
-import type { Cut, RecordRow } from '../../contract/views/records.ts'
+import type { PageBoundary, RecordRow } from '../../contract/views/records.ts'
 import type { Explained, TailItem } from '../../contract/views/search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { recordRow } from '../messages/record-row.ts'
@@ -33,7 +33,7 @@ export interface TailContext {
   readonly signal: AbortSignal
   readonly decoding: Decoding
   /** One offset for each partition, at which an earlier tail stopped. Null starts with new records. */
-  readonly from?: Cut | null
+  readonly from?: PageBoundary | null
 }
 
 /**
@@ -98,7 +98,7 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
 
 interface TailStart {
   readonly partitions: number[]
-  readonly startOffsets: Cut
+  readonly startOffsets: PageBoundary
   /** The end offsets of these partitions could not be listed. Each starts wherever its log ends once its leader responds. */
   readonly unreadableAtStart: readonly number[]
 }

@@ -1,7 +1,7 @@
 // Sums numbers exactly. A `Decimal` is an integer with a "scale", its number of decimals: 12.99 is { digits: 1299n, scale: 2 }.
 // BigInts are slow, so most numbers are first added to a "partial" sum for their scale, as a whole number in a double: 12.99 adds the
 // "term" 1299 to the partial sum for scale 2. A partial sum is flushed into the exact total before it could lose a digit.
-import { type Decimal, decimalOf, formatExactDecimal } from '../search/filters/exact-compare.ts'
+import { type Decimal, parseExactDecimal, formatExactDecimal } from '../search/filters/exact-compare.ts'
 import type { CanonicalValue } from '../search/record-field.ts'
 
 const powersOfTen = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000]
@@ -22,7 +22,7 @@ export class DecimalSum {
   add(value: CanonicalValue): void {
     this.count += 1
     const isAdded = typeof value === 'number' && this.#tryAddToPartial(value)
-    if (!isAdded) this.#addDecimal(decimalOf(String(value)) as Decimal)
+    if (!isAdded) this.#addDecimal(parseExactDecimal(String(value)) as Decimal)
   }
 
   merge(other: DecimalSum): void {
@@ -37,7 +37,7 @@ export class DecimalSum {
   /** Rounds half away from zero. There must be at least one number. */
   mean(): string {
     // Formatting and parsing the sum drops its trailing zeros: 12.50 becomes 12.5. The mean gets `meanExtraDecimals` more decimals.
-    const { digits, scale } = decimalOf(this.sum()) ?? this.#total
+    const { digits, scale } = parseExactDecimal(this.sum()) ?? this.#total
     const paddedSum = digits * 10n ** BigInt(meanExtraDecimals)
     return formatExactDecimal({ digits: divideRounded(paddedSum, BigInt(this.count)), scale: scale + meanExtraDecimals })
   }

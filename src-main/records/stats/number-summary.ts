@@ -2,7 +2,7 @@
 // A field's value arrives as a `CanonicalValue`, in one of two forms. A number that a double holds exactly is a JavaScript number.
 // Anything else is JSON text: a number with too many digits, such as `9007199254740993`, or a string with its quotes, such as `"12.5"`.
 import type { NumberStats } from '../../contract/views/stats.ts'
-import { type Decimal, decimalOf, compareDecimals, formatExactDecimal } from '../search/filters/exact-compare.ts'
+import { type Decimal, parseExactDecimal, compareDecimals, formatExactDecimal } from '../search/filters/exact-compare.ts'
 import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import { createRankSelection } from './rank-selection.ts'
@@ -20,7 +20,7 @@ export function toNumericValue(value: CanonicalValue): CanonicalValue | undefine
   if (typeof value === 'number') return value
   if (getValueType(value) === 'number') {
     // A number such as 1e999 is valid JSON, but its exponent is too extreme to calculate with.
-    const isCalculable = Number.isFinite(Number(value)) && decimalOf(value) !== undefined
+    const isCalculable = Number.isFinite(Number(value)) && parseExactDecimal(value) !== undefined
     return isCalculable ? value : undefined
   }
   // A shortcut that is faster than the pattern: most strings have a letter after their quote, and all letters come after "9".
@@ -127,4 +127,4 @@ function isLess(a: CanonicalValue, b: CanonicalValue): boolean {
   return (compareDecimals(String(a), String(b)) ?? 0) < 0
 }
 
-const toText = (value: CanonicalValue): string => formatExactDecimal(decimalOf(String(value)) as Decimal)
+const toText = (value: CanonicalValue): string => formatExactDecimal(parseExactDecimal(String(value)) as Decimal)

@@ -11,7 +11,7 @@ import type { Ranked } from './segment.ts'
 import { encodePartitionLags, encodePartitionList, type EncodedPartitions, type StoredSample } from './series-codec.ts'
 
 /** The shortest time between two stored samples of one group or of the total, except after a gap. */
-export const storedEveryMs = 15_000
+export const storedSampleIntervalMs = 15_000
 /** The allowance that a group earns with each poll. Polling is limited in a large cluster, so this also limits the size of its history. */
 const partitionsPerPoll = 8
 /** A longer time between two polls is a gap. Even an unresponsive cluster is polled more often than this. */
@@ -96,7 +96,7 @@ function findPredecessorMs(lastStoredMs: number | undefined, atMs: number, gapSi
 
 /** A sample without a predecessor is always stored. */
 const isTooSoon = (previousMs: number | undefined, atMs: number): boolean =>
-  previousMs !== undefined && atMs - previousMs < storedEveryMs
+  previousMs !== undefined && atMs - previousMs < storedSampleIntervalMs
 
 /** Encodes the lags of a group's partitions if its allowance covers them, and then resets the allowance. */
 function takePartitionsIfAllowed(state: GroupState, tracker: GroupLagTracker): EncodedPartitions | undefined {

@@ -5,7 +5,7 @@
 // Example: a zero at 9:00:00 and a lag of 7 at 10:00:00 become three linked samples: the zero, another zero at 9:59:45, and the lag of 7.
 // In both formats, the first sample after a known interruption has `gapSinceMs`: the time of the last poll before the interruption.
 import { isCaughtUp } from '../../contract/lag.ts'
-import { storedEveryMs as sampleIntervalMs } from './lag-recorder.ts'
+import { storedSampleIntervalMs } from './lag-recorder.ts'
 import type { StoredSample } from './series-codec.ts'
 
 export interface DayLimits {
@@ -57,8 +57,8 @@ function linkAfterZero(zero: StoredSample, sample: StoredSample, dayEndMs: numbe
 /** The group stayed caught up until sampling was interrupted, or else until one interval before its next stored sample. */
 function findCaughtUpUntilMs(zero: StoredSample, next: StoredSample): number {
   if (next.gapSinceMs !== undefined) return next.gapSinceMs
-  const hasSkippedZeros = next.atMs - zero.atMs > 2 * sampleIntervalMs
-  return hasSkippedZeros ? next.atMs - sampleIntervalMs : zero.atMs
+  const hasSkippedZeros = next.atMs - zero.atMs > 2 * storedSampleIntervalMs
+  return hasSkippedZeros ? next.atMs - storedSampleIntervalMs : zero.atMs
 }
 
 /** Returns the sample as continuing the one at `previousMs`, unless the file itself says that there was a gap. */

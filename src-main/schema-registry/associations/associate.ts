@@ -19,7 +19,7 @@ import { inContext } from '../subject-name.ts'
 import {
   type Association,
   associationKey,
-  invalidAssociation as invalid,
+  invalidAssociation,
   type Lifecycle,
   filterAssociations,
   noActiveVersion,
@@ -127,9 +127,9 @@ function createAssociation(
   checkAssociationLimit(state)
   if (frozen && !isInImportMode(state, subject)) {
     if (request.isCreation && spec.schema === undefined)
-      throw invalid('schema', 'schema must be provided when creating a frozen association')
+      throw invalidAssociation('schema', 'schema must be provided when creating a frozen association')
     if (hasOtherSchemas(state, parsedVersions, subject, spec))
-      throw invalid('frozen', 'cannot create a frozen association when schemas already exist in the subject')
+      throw invalidAssociation('frozen', 'cannot create a frozen association when schemas already exist in the subject')
   }
   const { associationType } = spec
   return { subject, guid: request.newGuid(), ...resource, associationType, lifecycle, frozen, createTs: nowMs, updateTs: nowMs }
@@ -159,11 +159,12 @@ type ChosenProperties = Pick<Association, 'lifecycle' | 'frozen' | 'subject'>
 function withDefaults({ resource, isCreation }: AssociationRequest, spec: AssociationSpec): ChosenProperties {
   const hasSchema = spec.schema !== undefined
   if (hasSchema && isCreation && spec.frozen === false)
-    throw invalid('frozen', 'cannot be false when schema is provided for create')
+    throw invalidAssociation('frozen', 'cannot be false when schema is provided for create')
   if (hasSchema && !isCreation && spec.frozen === true)
-    throw invalid('frozen', 'cannot be true when creating via upsert; use create instead')
+    throw invalidAssociation('frozen', 'cannot be true when creating via upsert; use create instead')
   const lifecycle = spec.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK')
-  if (lifecycle === 'WEAK' && spec.subject === undefined) throw invalid('subject', 'must be provided for WEAK associations')
+  if (lifecycle === 'WEAK' && spec.subject === undefined)
+    throw invalidAssociation('subject', 'must be provided for WEAK associations')
   const frozen = spec.frozen ?? (hasSchema && isCreation)
   const chosen: ChosenProperties = { lifecycle, frozen, subject: spec.subject ?? buildOwnSubject(resource, spec.associationType) }
   checkLifecycleRules(resource, spec, chosen)
@@ -180,11 +181,12 @@ function checkLifecycleRules(
 ): void {
   const ownSubject = buildOwnSubject(resource, spec.associationType)
   if (lifecycle === 'WEAK') {
-    if (spec.schema !== undefined) throw invalid('lifecycle', 'cannot be WEAK when schema is provided')
-    if (spec.frozen === true) throw invalid('frozen', 'association with lifecycle of WEAK cannot be frozen')
-    if (subject === ownSubject) throw invalid('subject', `WEAK associations cannot use subject '${ownSubject}'`)
+    if (spec.schema !== undefined) throw invalidAssociation('lifecycle', 'cannot be WEAK when schema is provided')
+    if (spec.frozen === true) throw invalidAssociation('frozen', 'association with lifecycle of WEAK cannot be frozen')
+    if (subject === ownSubject) throw invalidAssociation('subject', `WEAK associations cannot use subject '${ownSubject}'`)
   }
-  if (frozen && subject !== ownSubject) throw invalid('subject', `frozen associations must use subject '${ownSubject}'`)
+  if (frozen && subject !== ownSubject)
+    throw invalidAssociation('subject', `frozen associations must use subject '${ownSubject}'`)
 }
 
 /** A create-only request is idempotent: it succeeds for an existing association if it would change nothing, and throws otherwise. */
@@ -217,10 +219,10 @@ function updateAssociation(request: AssociationRequest, spec: AssociationSpec, e
   // The spec may still have a new schema, which `associate` registers.
   if (hasSameProperties(existing, { subject, lifecycle, frozen })) return existing
   if (spec.lifecycle === undefined && spec.schema === undefined)
-    throw invalid('lifecycle', 'at least lifecycle or schema must be provided for update')
+    throw invalidAssociation('lifecycle', 'at least lifecycle or schema must be provided for update')
   if (subject !== existing.subject)
-    throw invalid('subject', `subject of association cannot be changed from '${existing.subject}' to '${subject}'`)
-  if (frozen !== existing.frozen) throw invalid('frozen', 'frozen attribute of association cannot be changed')
+    throw invalidAssociation('subject', `subject of association cannot be changed from '${existing.subject}' to '${subject}'`)
+  if (frozen !== existing.frozen) throw invalidAssociation('frozen', 'frozen attribute of association cannot be changed')
   if (existing.frozen) throw frozenError(existing)
   return { ...existing, lifecycle, updateTs: request.nowMs }
 }

@@ -1,4 +1,4 @@
-import { topicConfigs as topicConfigDefinitions } from '../../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfigDefinitions } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { openMetadataHistory } from '../../log-files/metadata/metadata-history.ts'
 
 /** Reads a topic's configs from the metadata log at this path: the topic's overrides, and the cluster's dynamic defaults. */

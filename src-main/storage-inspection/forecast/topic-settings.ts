@@ -3,7 +3,7 @@
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { topicConfigsProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
-import { topicConfig, topicConfigs as definitions, topicConfigText } from '../../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfig, topicConfigDefinitions, topicConfigText } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { parseLogConfig, type LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import type { ForecastSetting } from '../../contract/views/forecast.ts'
 import { badInput } from '../../base/failures.ts'
@@ -55,7 +55,7 @@ export async function fetchTopicSettings(
 /** The fallback if no broker reports the configs: Kafka's defaults, with the topic's known overrides applied. */
 export const assumedSettings = (overrides: Readonly<Record<string, string>>): TopicSettings =>
   new Map(
-    definitions.map(({ name, defaultValue }) => [
+    topicConfigDefinitions.map(({ name, defaultValue }) => [
       name,
       {
         name,

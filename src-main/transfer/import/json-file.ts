@@ -8,7 +8,7 @@ import { FailureError } from '../../contract/failure.ts'
 import { badInput } from '../../base/failures.ts'
 import type { TextFile, TextLine } from '../../base/files/text-file.ts'
 import type { TimesOfFile } from '../imported-record.ts'
-import { type JsonMembers, parseExportedRecord, parseWholeValue, readMemberText, splitObject } from './json-record.ts'
+import { type JsonMemberTexts, parseExportedRecord, parseWholeValue, readMemberText, splitObject } from './json-record.ts'
 import { readJsonValues } from './json-values.ts'
 import { findFields, dropUnusedFields, type FoundFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
@@ -33,7 +33,7 @@ export async function openJsonRecords(file: TextFile, options: ImportParseOption
   const fields = dropUnusedFields(detected.fields, keep)
   // The user gets a warning if exported records are not in the order of their original offsets.
   const offsetOrder = new OffsetOrderCheck()
-  const checkOffsetOrder = (members: JsonMembers, line: number) => {
+  const checkOffsetOrder = (members: JsonMemberTexts, line: number) => {
     // The check needs the original partition even if the import does not keep it, so this does not use `fields`.
     const partition = readMemberText(members, detected.fields.partition ?? '')
     offsetOrder.observe(partition, readMemberText(members, 'offset'), line)

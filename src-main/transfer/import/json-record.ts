@@ -18,15 +18,15 @@ import {
 import { findHeaderFields, type ImportedFields, isBase64Name, isMillisecondsName } from './known-fields.ts'
 
 /** The JSON text of each member of an object, by name. */
-export type JsonMembers = ReadonlyMap<string, string>
+export type JsonMemberTexts = ReadonlyMap<string, string>
 
 /** Returns the JSON text of each member. Throws if the text is not a JSON object. */
-export function splitObject(text: string): JsonMembers {
+export function splitObject(text: string): JsonMemberTexts {
   if (!isObject(JSON.parse(text))) throw new Error('not a JSON object')
   return splitChildren(text)
 }
 
-export function parseExportedRecord(members: JsonMembers, fields: ImportedFields, timeOptions: TimesOfFile): ImportedRecord {
+export function parseExportedRecord(members: JsonMemberTexts, fields: ImportedFields, timeOptions: TimesOfFile): ImportedRecord {
   rejectKcatErrors(members)
   return {
     ...readAllButValue(members, fields, timeOptions),
@@ -39,7 +39,7 @@ export function parseExportedRecord(members: JsonMembers, fields: ImportedFields
  * An export may have a `keyEnvelope` and a `valueEnvelope`, which say how the key and the value were encoded. They only apply if
  * the import takes the key from "key", and the value from "value".
  */
-function readEnvelopes(members: JsonMembers, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
+function readEnvelopes(members: JsonMemberTexts, fields: ImportedFields): Pick<ImportedRecord, 'envelopes'> | undefined {
   const key = fields.key === 'key' ? members.get('keyEnvelope') : undefined
   const value = typeof fields.value === 'object' && fields.value.field === 'value' ? members.get('valueEnvelope') : undefined
   return key === undefined && value === undefined ? undefined : { envelopes: { key, value } }
@@ -58,7 +58,11 @@ const toSingleLine = (json: string): string => (/[\r\n]/.test(json) ? minifyJson
 
 const splitArray = (text: string): string[] => [...splitChildren(text).values()]
 
-function readAllButValue(members: JsonMembers, fields: ImportedFields, timeOptions: TimesOfFile): Omit<ImportedRecord, 'value'> {
+function readAllButValue(
+  members: JsonMemberTexts,
+  fields: ImportedFields,
+  timeOptions: TimesOfFile,
+): Omit<ImportedRecord, 'value'> {
   const headers = fields.headers === null ? undefined : members.get(fields.headers)
   const isTimeInMilliseconds = fields.timestamp !== null && isMillisecondsName(fields.timestamp)
   return {
@@ -69,7 +73,7 @@ function readAllButValue(members: JsonMembers, fields: ImportedFields, timeOptio
   }
 }
 
-function readValue(members: JsonMembers, { value }: ImportedFields): Uint8Array | null {
+function readValue(members: JsonMemberTexts, { value }: ImportedFields): Uint8Array | null {
   const hasNoValueField = typeof value === 'string'
   if (hasNoValueField) return null
   if (!members.has(value.field)) throw new Error(`“${value.field}” is missing. For a tombstone, write "${value.field}":null`)
@@ -77,13 +81,13 @@ function readValue(members: JsonMembers, { value }: ImportedFields): Uint8Array 
 }
 
 /** If kcat could not decode a key or value, it writes null and the reason. */
-function rejectKcatErrors(members: JsonMembers): void {
+function rejectKcatErrors(members: JsonMemberTexts): void {
   for (const name of ['key_error', 'payload_error'])
     if (members.has(name)) throw new Error(`kcat could not read this record: ${toPlainText(members.get(name))}`)
 }
 
 /** Returns an empty string if the member is missing or null, or if the file has no such field. */
-export const readMemberText = (members: JsonMembers, name: string | null): string =>
+export const readMemberText = (members: JsonMemberTexts, name: string | null): string =>
   toPlainText(name === null ? undefined : members.get(name))
 
 /** Returns the content of a string, the JSON of any other value, and an empty string for null. */
@@ -93,7 +97,7 @@ function toPlainText(text: string | undefined): string {
 }
 
 /** The member's name may say that its content is in Base64. */
-function readMemberBytes(members: JsonMembers, name: string): Uint8Array | null {
+function readMemberBytes(members: JsonMemberTexts, name: string): Uint8Array | null {
   const text = members.get(name)
   if (text === undefined || text === 'null') return null
   if (isBase64Name(name)) return base64Bytes(toPlainText(text))
@@ -102,10 +106,10 @@ function readMemberBytes(members: JsonMembers, name: string): Uint8Array | null 
 }
 
 /** Only Redpanda Console calls the partition `partitionID`. */
-const isRedpandaExport = (members: JsonMembers): boolean => members.has('partitionID')
+const isRedpandaExport = (members: JsonMemberTexts): boolean => members.has('partitionID')
 
 /** Redpanda Console wraps a key or value in an object, which has its decoded `payload`, and may have its bytes in Base64. */
-function readRedpandaPayload(payload: JsonMembers): Uint8Array | null {
+function readRedpandaPayload(payload: JsonMemberTexts): Uint8Array | null {
   const rawPayload = payload.get('rawPayload')
   if (rawPayload !== undefined && rawPayload !== 'null') return base64Bytes(toPlainText(rawPayload))
   if (payload.get('isPayloadNull') === 'true') return null
@@ -125,7 +129,7 @@ function toBytes(text: string | undefined): Uint8Array | null {
 type HeaderStyle = 'plain' | 'base64' | 'redpanda'
 
 /** If a file has its record values in Base64, its header values are in Base64 too. */
-function detectHeaderStyle(members: JsonMembers, { value }: ImportedFields): HeaderStyle {
+function detectHeaderStyle(members: JsonMemberTexts, { value }: ImportedFields): HeaderStyle {
   if (isRedpandaExport(members)) return 'redpanda'
   return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
 }
@@ -163,7 +167,7 @@ function parseHeaderPair(pair: readonly string[], style: HeaderStyle): ImportedH
  * Parses a header such as `{"key":"id","value":"7"}`. Without a value field, the header's value is null. But `{"key":"id","foo":"7"}`
  * is an error: the unknown field may hold the value, which must not be dropped silently.
  */
-function parseHeaderObject(members: JsonMembers, style: HeaderStyle): ImportedHeader {
+function parseHeaderObject(members: JsonMemberTexts, style: HeaderStyle): ImportedHeader {
   const nonNullFields = [...members].filter(([, text]) => text !== 'null').map(([field]) => field)
   const { name: nameField, value: valueField, unknown: unknownFields } = findHeaderFields(nonNullFields)
   const isBase64 = valueField !== undefined && isBase64Name(valueField)

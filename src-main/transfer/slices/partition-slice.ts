@@ -13,6 +13,9 @@ import { encodeTransactionMarker } from '../../../broker-core/kafka/records/cont
 import type { PlannedRange } from './plan-slice.ts'
 import { cutBatch, rewriteBatch } from './rewrite-batch.ts'
 
+/** Each fetched batch has its own view of the bytes, so it starts at their beginning. */
+const batchStart = 0
+
 export class PartitionSlice {
   readonly #range: PlannedRange
   readonly #codecs: BatchCodecs
@@ -30,16 +33,19 @@ export class PartitionSlice {
    */
   take(batch: FetchedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
     const isFiltered = matches !== undefined
-    return batchIsControl(batch.bytes, 0) ? this.#takeMarker(batch, isFiltered) : this.#takeRecords(batch, matches)
+    return batchIsControl(batch.bytes, batchStart) ? this.#takeMarker(batch, isFiltered) : this.#takeRecords(batch, matches)
   }
 
-  /** The producers whose transactions were not aborted, but have no marker in the range. */
+  /**
+   * Returns the producers whose last transaction has no marker in the range, and is not known to be aborted in the source cluster. The
+   * caller decides which of them get a commit marker.
+   */
   listProducersWithoutMarker(): number[] {
     // With read_committed, a transactional batch has the outcome `committed` unless its transaction is known to be aborted.
     return [...this.#openTransactions].flatMap(([producerId, { outcome }]) => (outcome === 'committed' ? [producerId] : []))
   }
 
-  /** Creates commit markers at the offsets after the range. A transaction without a marker counts as aborted. */
+  /** Creates commit markers at the offsets after the range. Without one, the transaction would count as aborted in the slice. */
   createCommitMarkers(producers: readonly number[]): Uint8Array[] {
     const headers = producers.flatMap(producerId => this.#openTransactions.get(producerId)?.header ?? [])
     return headers.map((header, index) => encodeCommitMarker(header, this.#range.to + index, this.#codecs))
@@ -56,7 +62,7 @@ export class PartitionSlice {
     const inRange = cutBatch(bytes, this.#range, this.#codecs)
     const taken =
       matches === undefined ? inRange : rewriteBatch(inRange, it => (matches.has(it.offset) ? 'same' : 'dropped'), this.#codecs)
-    if (batchIsTransactional(bytes, 0)) this.#openTransactions.set(header.producerId, { header, outcome })
+    if (batchIsTransactional(bytes, batchStart)) this.#openTransactions.set(header.producerId, { header, outcome })
     return taken
   }
 }
@@ -68,6 +74,6 @@ function encodeCommitMarker(
 ) {
   const marker = { producerId, producerEpoch, coordinatorEpoch: 0, committed: true, timestampMs: maxTimestampMs }
   const bytes = encodeTransactionMarker(marker, codecs)
-  stampOffsetAndEpoch(bytes, 0, offset, leaderEpoch)
+  stampOffsetAndEpoch(bytes, batchStart, offset, leaderEpoch)
   return bytes
 }

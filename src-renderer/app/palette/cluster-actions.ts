@@ -8,7 +8,7 @@ import { endFaults } from '../../common/faults/fault-state.ts'
 import { brokerActions, unavailableReason } from '../../features/overview/broker-actions.ts'
 import { showClientCode } from '../../features/overview/use-first-steps.ts'
 import { editConnection } from '../../navigation/page-actions.ts'
-import { actionTexts as words } from './action-texts.ts'
+import { actionTexts } from './action-texts.ts'
 import { callAction, onlyIf, navigateAction, pageAction, type Action, type Target } from './palette-actions.ts'
 
 /** The state that determines which actions a cluster currently offers. */
@@ -29,14 +29,14 @@ export interface ClusterContext extends Target {
 export function commonActions({ connection, isWritable, hasConnect, local, shop }: ClusterContext): Action[] {
   const startShop = () => bridge.call('sampleShop.start', { connection })
   return [
-    ...onlyIf(isWritable, pageAction(words.createTopic, { kind: 'topics', connection }, 'create-topic')),
-    ...onlyIf(isWritable && hasConnect, pageAction(words.addConnector, { kind: 'connect', connection }, 'add-connector')),
+    ...onlyIf(isWritable, pageAction(actionTexts.createTopic, { kind: 'topics', connection }, 'create-topic')),
+    ...onlyIf(isWritable && hasConnect, pageAction(actionTexts.addConnector, { kind: 'connect', connection }, 'add-connector')),
     ...onlyIf(
       local !== undefined && shop?.state !== 'running',
-      callAction(words.startShop, { kind: 'overview', connection }, startShop),
+      callAction(actionTexts.startShop, { kind: 'overview', connection }, startShop),
     ),
-    { ...words.clientCode, run: () => showClientCode(connection) },
-    { ...words.editConnection, run: () => editConnection(connection) },
+    { ...actionTexts.clientCode, run: () => showClientCode(connection) },
+    { ...actionTexts.editConnection, run: () => editConnection(connection) },
   ]
 }
 
@@ -50,10 +50,10 @@ export function otherActions(context: ClusterContext): Action[] {
     ...(local === undefined ? [] : [...localActions(connection, local), ...securityActions(context)]),
     ...shopActions(context),
     ...accessActions(connection),
-    pageAction(words.electLeaders, { kind: 'overview', connection }, 'elect-leaders'),
-    pageAction(words.newGroup, { kind: 'groups', connection }, 'new-group'),
-    ...onlyIf(hasRegistry, pageAction(words.addSchema, { kind: 'schemas', connection }, 'add-schema')),
-    pageAction(words.abortTransaction, { kind: 'transactions', connection }, 'abort-transaction'),
+    pageAction(actionTexts.electLeaders, { kind: 'overview', connection }, 'elect-leaders'),
+    pageAction(actionTexts.newGroup, { kind: 'groups', connection }, 'new-group'),
+    ...onlyIf(hasRegistry, pageAction(actionTexts.addSchema, { kind: 'schemas', connection }, 'add-schema')),
+    pageAction(actionTexts.abortTransaction, { kind: 'transactions', connection }, 'abort-transaction'),
   ]
 }
 
@@ -61,9 +61,9 @@ export function otherActions(context: ClusterContext): Action[] {
 function faultActions({ connection, local }: ClusterContext): Action[] {
   const page = { kind: 'faults', connection } as const
   return [
-    pageAction(words.addFault, page, 'add-fault'),
-    { ...words.endFaults, run: () => endFaults(connection) },
-    ...onlyIf(local !== undefined, pageAction(words.runScenario, { kind: 'scenarios', connection }, 'choose-scenario')),
+    pageAction(actionTexts.addFault, page, 'add-fault'),
+    { ...actionTexts.endFaults, run: () => endFaults(connection) },
+    ...onlyIf(local !== undefined, pageAction(actionTexts.runScenario, { kind: 'scenarios', connection }, 'choose-scenario')),
   ]
 }
 
@@ -72,12 +72,12 @@ function snapshotActions({ connection, local, snapshots }: ClusterContext): Acti
   const page = { kind: 'snapshots', connection } as const
   const slices = { kind: 'slices', connection } as const
   const localOnlyActions = [
-    pageAction(words.saveState, page, 'save-state'),
-    pageAction(words.restoreLatest, page, 'restore-snapshot'),
-    ...snapshots.map(({ name }) => pageAction(words.restore(name), page, 'restore-snapshot', name)),
-    pageAction(words.openBundle, slices, 'open-bundle'),
+    pageAction(actionTexts.saveState, page, 'save-state'),
+    pageAction(actionTexts.restoreLatest, page, 'restore-snapshot'),
+    ...snapshots.map(({ name }) => pageAction(actionTexts.restore(name), page, 'restore-snapshot', name)),
+    pageAction(actionTexts.openBundle, slices, 'open-bundle'),
   ]
-  return [pageAction(words.takeSlice, slices, 'take-slice'), ...onlyIf(local !== undefined, ...localOnlyActions)]
+  return [pageAction(actionTexts.takeSlice, slices, 'take-slice'), ...onlyIf(local !== undefined, ...localOnlyActions)]
 }
 
 function localActions(connection: string, local: LocalClusterView): Action[] {
@@ -87,15 +87,15 @@ function localActions(connection: string, local: LocalClusterView): Action[] {
     ...local.brokers.flatMap(broker => singleBrokerActions(connection, broker)),
     ...onlyIf(
       hasStoppedBroker,
-      callAction(words.startCluster, overview, () => bridge.call('local.start', undefined)),
+      callAction(actionTexts.startCluster, overview, () => bridge.call('local.start', undefined)),
     ),
     ...onlyIf(
       local.state === 'running',
-      pageAction(words.addBroker, overview, 'add-broker'),
-      pageAction(words.stopCluster, overview, 'stop-cluster'),
+      pageAction(actionTexts.addBroker, overview, 'add-broker'),
+      pageAction(actionTexts.stopCluster, overview, 'stop-cluster'),
     ),
-    pageAction(words.resetCluster, { kind: 'settings' }, 'reset-cluster'),
-    { ...navigateAction(words.serverProperties, { kind: 'settings' }), region: 'Server properties' },
+    pageAction(actionTexts.resetCluster, { kind: 'settings' }, 'reset-cluster'),
+    { ...navigateAction(actionTexts.serverProperties, { kind: 'settings' }), region: 'Server properties' },
   ]
 }
 
@@ -105,10 +105,10 @@ function singleBrokerActions(connection: string, { brokerId, state, isVoter }: L
     ...brokerActions
       .filter(({ verb }) => unavailableReason(verb, brokerId, state) === undefined)
       .map(({ verb, hint }) =>
-        pageAction({ label: words.onBroker(verb, brokerId), hint }, overview, 'control-broker', `${verb} ${brokerId}`),
+        pageAction({ label: actionTexts.onBroker(verb, brokerId), hint }, overview, 'control-broker', `${verb} ${brokerId}`),
       ),
-    ...onlyIf(!isVoter, pageAction(words.retire(brokerId), overview, 'retire-broker', String(brokerId))),
-    pageAction(words.emptyDisk(brokerId), overview, 'empty-broker', String(brokerId)),
+    ...onlyIf(!isVoter, pageAction(actionTexts.retire(brokerId), overview, 'retire-broker', String(brokerId))),
+    pageAction(actionTexts.emptyDisk(brokerId), overview, 'empty-broker', String(brokerId)),
   ]
 }
 
@@ -119,9 +119,9 @@ function shopActions({ connection, shop }: ClusterContext): Action[] {
   return [
     ...onlyIf(
       shop.state === 'running',
-      callAction(shop.isReading ? words.pauseShop : words.resumeShop, overview, toggleConsumers),
+      callAction(shop.isReading ? actionTexts.pauseShop : actionTexts.resumeShop, overview, toggleConsumers),
     ),
-    ...onlyIf(shop.topics.length > 0, pageAction(words.deleteShop, overview, 'delete-shop')),
+    ...onlyIf(shop.topics.length > 0, pageAction(actionTexts.deleteShop, overview, 'delete-shop')),
   ]
 }
 
@@ -131,23 +131,25 @@ function securityActions({ connection, isSecured }: ClusterContext): Action[] {
   if (isSecured === undefined) return []
   if (!isSecured)
     return [
-      pageAction(words.secure, access, 'secure-cluster'),
-      ...[words.learn, words.securityFault].map(({ label }) => navigateAction({ label, hint: words.secureFirst }, access)),
+      pageAction(actionTexts.secure, access, 'secure-cluster'),
+      ...[actionTexts.learn, actionTexts.securityFault].map(({ label }) =>
+        navigateAction({ label, hint: actionTexts.secureFirst }, access),
+      ),
     ]
   return [
-    pageAction(words.learn, access, 'learn'),
-    pageAction(words.securityFault, { kind: 'faults', connection }, 'add-security-fault'),
-    pageAction(words.secureSettings, access, 'show-client-settings'),
-    pageAction(words.plainListener, access, 'toggle-plaintext'),
+    pageAction(actionTexts.learn, access, 'learn'),
+    pageAction(actionTexts.securityFault, { kind: 'faults', connection }, 'add-security-fault'),
+    pageAction(actionTexts.secureSettings, access, 'show-client-settings'),
+    pageAction(actionTexts.plainListener, access, 'toggle-plaintext'),
   ]
 }
 
 function accessActions(connection: string): Action[] {
   const access = { kind: 'access', connection } as const
   return [
-    pageAction(words.addAcl, access, 'add-acl'),
-    pageAction(words.addUser, access, 'add-user'),
-    pageAction(words.addQuota, access, 'add-quota'),
-    pageAction(words.addToken, access, 'add-token'),
+    pageAction(actionTexts.addAcl, access, 'add-acl'),
+    pageAction(actionTexts.addUser, access, 'add-user'),
+    pageAction(actionTexts.addQuota, access, 'add-quota'),
+    pageAction(actionTexts.addToken, access, 'add-token'),
   ]
 }

@@ -17,7 +17,7 @@ import { openPage, useTabs } from '../../navigation/tabs.ts'
 import { topicViews } from '../../navigation/topic-address.ts'
 import { setPreferences } from '../../preferences/preferences.ts'
 import { openManual } from '../../widgets/display/manual-link.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { actionTexts, type ActionName } from './action-texts.ts'
 import { openShortcutHelp } from '../overlays.ts'
 import type { LinkedPage } from '../pages/page-links.ts'
@@ -53,7 +53,7 @@ export const callAction = (name: ActionName, route: Route, call: () => Promise<u
   ...name,
   run() {
     openPage(route)
-    call().catch((error: unknown) => toast({ level: 'error', title: name.label, detail: failureOf(error).message }))
+    call().catch((error: unknown) => showToast({ level: 'error', title: name.label, detail: failureOf(error).message }))
   },
 })
 
@@ -85,7 +85,7 @@ export const appActions: readonly Action[] = [
 function copyActiveLink(): void {
   const { tabs, activeId } = useTabs.getState()
   const route = tabs.find(tab => tab.id === activeId)?.route
-  if (route === undefined) toast({ level: 'info', title: texts.noTab, detail: texts.noTabDetail })
+  if (route === undefined) showToast({ level: 'info', title: texts.noTab, detail: texts.noTabDetail })
   else copyLink(route)
 }
 

@@ -7,7 +7,7 @@ import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { type Action, navigateAction } from './palette-actions.ts'
 import { texts } from '../texts.ts'
 
@@ -44,7 +44,7 @@ const listFileWarnings = (saved: SavedFileState, record: SavedRecord): string[] 
     .map(({ message }) => `${saved.path}: ${message}`)
 
 function showFailure({ record, target }: SendRequest, error: unknown): void {
-  toast({
+  showToast({
     level: 'error',
     title: savedRecordTexts.failed(record.name, record.topic, target.name),
     detail: failureOf(error).message,
@@ -79,7 +79,7 @@ async function sendRecord(request: SendRequest): Promise<void> {
     openPage({ kind: 'topic', connection: target.id, topic, view: 'messages', at: { kind: 'record', partition, offset } })
   const isOffsetUnknown = offset < 0
   const action = isOffsetUnknown ? {} : { action: { label: savedRecordTexts.show, run: show } }
-  toast({
+  showToast({
     level: 'info',
     title: savedRecordTexts.sent(name, topic, target.name),
     detail: savedRecordTexts.position(partition, offset),

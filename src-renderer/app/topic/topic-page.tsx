@@ -13,7 +13,7 @@ import { useTopicMarks } from '../../common/topics/topic-marks.ts'
 import { routeId } from '../../navigation/route.ts'
 import type { RouteOf } from '../../navigation/pages.ts'
 import { closeTab } from '../../navigation/tabs.ts'
-import { RecentStrip as RecentEvents } from '../../timeline/recent-strip.tsx'
+import { RecentEventsStrip } from '../../timeline/recent-strip.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Page } from '../../widgets/layout/layout.tsx'
 import { Banner } from '../../widgets/display/states.tsx'
@@ -55,7 +55,7 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
       <KeepMounted key={`letters ${timesRecreated}`} isShown={view === 'dead-letters'}>
         <TopicDeadLetters connection={connection} topic={topic} />
       </KeepMounted>
-      {(view === 'partitions' || view === 'config') && <RecentEvents connection={connection} filter={{ topic }} />}
+      {(view === 'partitions' || view === 'config') && <RecentEventsStrip connection={connection} filter={{ topic }} />}
       {view === 'partitions' && <PartitionsView connection={connection} topic={topic} partition={route.part?.partition} />}
       {view === 'consumers' && <ConsumersView connection={connection} topic={topic} />}
       {view === 'storage' && (

@@ -1,8 +1,8 @@
 // The geometry of flow diagrams, whose nodes are stacked in columns and connected by curved arrows.
 /** The minimum height of a node. */
-export const nodeMinPx = 48
+export const nodeMinHeightPx = 48
 /** The vertical gap between two nodes. */
-export const gapPx = 14
+export const nodeGapPx = 14
 /** The length of an arrowhead. */
 export const arrowheadPx = 7
 
@@ -17,7 +17,7 @@ export const measureStackPx = (heights: readonly number[]): number =>
   Math.max(
     0,
     // The sum starts at `-gapPx`, because the last node has no gap after it.
-    heights.reduce((sum, px) => sum + px + gapPx, -gapPx),
+    heights.reduce((sum, px) => sum + px + nodeGapPx, -nodeGapPx),
   )
 
 /** The average position of these nodes. */
@@ -42,7 +42,7 @@ export function stackColumn<Node>(
     // A node starts below the previous one, and leaves room for those that follow.
     const topMaxPx = columnHeightPx - measureStackPx(column.slice(index).map(heightOf))
     const topPx = Math.round(Math.min(topMaxPx, Math.max(topMinPx, idealCenterOf(node) - heightOf(node) / 2)))
-    topMinPx = topPx + heightOf(node) + gapPx
+    topMinPx = topPx + heightOf(node) + nodeGapPx
     return { node, topPx, heightPx: heightOf(node) }
   })
 }

@@ -5,7 +5,7 @@ import type { CustomDecoderFile, LocalSchema } from '../../../src-main/contract/
 import { type DecoderChoice, decoderTitle } from './decoder-choice.ts'
 
 /** Parses a decoder chain that the user typed. Returns undefined if the main process would reject it. */
-export const parseChain = (text: string): DecoderChoice | undefined =>
+export const parseTypedChain = (text: string): DecoderChoice | undefined =>
   isValidChain(text.trim()) ? (text.trim() as DecoderChoice) : undefined
 
 export interface DecoderOption {
@@ -43,7 +43,7 @@ export function decoderGroups({ schemas, custom = [], choice, suited, typed }: D
   const searchText = typed.trim().toLowerCase()
   const matches = ({ label, choice: name, hint }: DecoderOption) => `${label} ${name} ${hint}`.toLowerCase().includes(searchText)
   const suitedFirst = [...decodersInMenu].sort((a, b) => Number(suited.includes(b)) - Number(suited.includes(a)))
-  const userChain = parseChain(typed) ?? (choice.includes('>') ? choice : undefined)
+  const userChain = parseTypedChain(typed) ?? (choice.includes('>') ? choice : undefined)
   const chainNames = [
     ...new Set<DecoderChoice>([...(userChain === undefined ? [] : [userChain]), ...commonChains, ...streamsChains]),
   ]

@@ -9,7 +9,7 @@ import type { ScenarioRunView } from '../../../src-main/contract/views/scenarios
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useConnection } from '../cluster/connections.ts'
 import { useProxy } from '../cluster/proxy.tsx'
 
@@ -64,7 +64,7 @@ export function timeLeft(leftMs: number): string {
 }
 
 const toastOnFailure = (title: string, call: Promise<unknown>): void =>
-  void call.catch((error: unknown) => toast({ level: 'error', title, detail: failureOf(error).message }))
+  void call.catch((error: unknown) => showToast({ level: 'error', title, detail: failureOf(error).message }))
 
 export const endFault = (connection: string, id: number): void =>
   toastOnFailure('Could not end the fault', bridge.call('faults.remove', { connection, id }))

@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
 import { Button } from '../../widgets/controls/button.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { download, isInExports } from './file-transfer.ts'
 import { texts } from '../texts.ts'
@@ -11,7 +11,7 @@ export function DownloadButton({ path }: { readonly path: string }) {
   const { data } = useCall('app.info', undefined)
   const save = useAction(() => download(path))
   useEffect(() => {
-    if (save.failure !== undefined) toast({ level: 'error', title: texts.file.notDownloaded, detail: save.failure.message })
+    if (save.failure !== undefined) showToast({ level: 'error', title: texts.file.notDownloaded, detail: save.failure.message })
   }, [save.failure])
   if (data === undefined || data.dataDirectory === null || !isInExports(path, data.dataDirectory)) return null
   return (

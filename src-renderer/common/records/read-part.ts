@@ -51,7 +51,7 @@ function concatChunks(chunks: readonly Uint8Array[], length: number): Uint8Array
 }
 
 /** The bytes of key, value and headers. */
-export async function readRecordBytes(record: RecordId, detail: RecordDetail): Promise<KeyValueHeaders> {
+export async function readRecordParts(record: RecordId, detail: RecordDetail): Promise<KeyValueHeaders> {
   const headers: { name: string; value: Uint8Array | null }[] = []
   for (const [index, { name, value }] of detail.headers.entries())
     headers.push({ name, value: value === null ? null : await readUnlessEmpty(record, { header: index }, value.sizeBytes) })

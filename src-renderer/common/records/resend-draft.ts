@@ -10,7 +10,7 @@ import { draftText } from './bytes-text.ts'
 import type { RecordId } from './compare-pair.ts'
 import type { DecoderChoice, DecoderChoices } from '../decoders/decoder-choice.ts'
 import type { DraftText, EditedText, ProduceDraft } from './produce-draft.ts'
-import { readRecordBytes } from './read-part.ts'
+import { readRecordParts } from './read-part.ts'
 import type { KeyValueHeaders } from './record-envelope.ts'
 
 /** A decoded key or value, and the decoder that was chosen for it. */
@@ -29,7 +29,7 @@ export async function loadDraft(record: RecordId, detail: RecordDetail, choices:
     const underlyingDetail = await bridge.call('records.detail', { ...record, keyDecoder: key, valueDecoder: value })
     return await loadDraft(record, underlyingDetail, { key, value })
   }
-  return recordDraft(await readRecordBytes(record, detail), detail, choices)
+  return recordDraft(await readRecordParts(record, detail), detail, choices)
 }
 
 const withoutConnect = (choice: DecoderChoice): DecoderChoice => (choice === 'connect' ? 'auto' : choice)

@@ -5,7 +5,7 @@ import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { FailureText, useNow } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { formatTime } from '../../widgets/display/time.ts'
 import styles from './access.module.css'
@@ -111,7 +111,7 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
     const newAcls = proposal.acls.filter(it => !existing.has(aclKey(it)))
     await cluster.change({ add: newAcls })
     const undo = { label: labels.undo, run: () => void cluster.change({ remove: newAcls }) }
-    toast({ level: 'info', title: labels.allowed, detail: '', action: undo })
+    showToast({ level: 'info', title: labels.allowed, detail: '', action: undo })
   })
   return (
     <div className={styles.refusal}>

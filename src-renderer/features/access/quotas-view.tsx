@@ -12,7 +12,7 @@ import { Select } from '../../widgets/controls/select.tsx'
 import { EmptyState, FailureText, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './access.module.css'
 import { quotaCommand } from './commands.ts'
@@ -67,7 +67,7 @@ export function QuotasView({ cluster: { connection, readOnly: readOnlyReason, se
     await bridge.call('access.setQuota', { connection, entity, limits })
     // The second reload catches a change that has not reached the responding broker yet.
     await reloadTwice(state.reload)
-    toast({ level: 'info', title, detail: '' })
+    showToast({ level: 'info', title, detail: '' })
   }
   const renderTable = (quotas: readonly QuotaView[]) => (
     <DataTable

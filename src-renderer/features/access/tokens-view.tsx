@@ -10,7 +10,7 @@ import { Banner, EmptyState, FailureText, Loaded } from '../../widgets/display/s
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { formatTime } from '../../widgets/display/time.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { tokenJaasConfig } from './commands.ts'
 import { texts, tokenTexts } from './texts.ts'
@@ -37,7 +37,7 @@ export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
     // The notification about a new token has a button that copies its JAAS configuration.
     const action =
       createdTokenId === undefined ? {} : { action: { label: tokenTexts.copy, run: () => void copy.run(createdTokenId) } }
-    toast({ level: 'info', title, detail: '', ...action })
+    showToast({ level: 'info', title, detail: '', ...action })
   }
   return (
     <>

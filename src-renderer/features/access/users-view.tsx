@@ -9,7 +9,7 @@ import { TextField } from '../../widgets/controls/fields.tsx'
 import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { passwordCommands, deleteUserCommand } from './commands.ts'
 import { CommandPreview } from './command-preview.tsx'
@@ -79,7 +79,7 @@ export function UsersView({ cluster, users }: { readonly cluster: AccessCluster;
           run={async () => {
             await bridge.call('access.removeUser', { connection: cluster.connection, user: dialog.name })
             await cluster.reload()
-            toast({ level: 'info', title: words.removed(dialog.name), detail: '' })
+            showToast({ level: 'info', title: words.removed(dialog.name), detail: '' })
           }}
         >
           <p>{words.removeHint}</p>
@@ -103,7 +103,7 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
   const save = useAction(async () => {
     await bridge.call('access.setPassword', { connection: cluster.connection, user, password })
     await cluster.reload()
-    toast({ level: 'info', title: words.saved(user), detail: '' })
+    showToast({ level: 'info', title: words.saved(user), detail: '' })
     onClose()
   })
   const isComplete = user !== '' && password !== ''

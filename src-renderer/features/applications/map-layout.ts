@@ -1,6 +1,13 @@
 // Lays out the map of applications in three columns: producers (`writers`), topics and consumers (`readers`). Each arrow connects an
 // application with a topic. All positions are vertical, in pixels from the top.
-import { gapPx, meanPosition, measureStackPx, nodeMinPx, stackColumn, type StackedNode } from '../../charts/flow/flow-layout.ts'
+import {
+  nodeGapPx,
+  meanPosition,
+  measureStackPx,
+  nodeMinHeightPx,
+  stackColumn,
+  type StackedNode,
+} from '../../charts/flow/flow-layout.ts'
 import { compareNaturally, type CollapsedMap, type MapArrow, type MapNode, type MapSide } from './map-nodes.ts'
 
 export type PositionedNode = StackedNode<MapNode>
@@ -38,12 +45,12 @@ export function layoutMap(map: CollapsedMap): MapLayout {
     neighbors.get(topic)?.push(application)
   }
   const neighborsOf = (node: MapNode) => neighbors.get(node) ?? []
-  const heightOf = (node: MapNode) => Math.max(nodeMinPx, node.side === 'topics' ? 0 : neighborsOf(node).length * linePx)
+  const heightOf = (node: MapNode) => Math.max(nodeMinHeightPx, node.side === 'topics' ? 0 : neighborsOf(node).length * linePx)
   const { writers, topics, readers } = minimizeCrossings(map, neighborsOf)
   const heightPx = Math.max(...[writers, topics, readers].map(column => measureStackPx(column.map(heightOf))))
   // The topics are spread evenly, and each application is placed as close as possible to the middle of its topics.
-  const topicSpacingPx = (heightPx + gapPx) / topics.length
-  const topicCenters = new Map(topics.map((node, index) => [node, Math.round((index + 0.5) * topicSpacingPx - gapPx / 2)]))
+  const topicSpacingPx = (heightPx + nodeGapPx) / topics.length
+  const topicCenters = new Map(topics.map((node, index) => [node, Math.round((index + 0.5) * topicSpacingPx - nodeGapPx / 2)]))
   const idealCenterOf = (node: MapNode) => topicCenters.get(node) ?? meanPosition(neighborsOf(node), topicCenters)
   const nodes = [writers, topics, readers].flatMap(column => stackColumn(column, { heightOf, idealCenterOf, heightPx }))
   const positions = new Map(nodes.map(it => [it.node, it.topPx + it.heightPx / 2]))
@@ -110,7 +117,7 @@ function positionArrow(arrow: MapArrow, positions: Positions, neighborsOf: Neigh
     arrow,
     atApplicationPx: positionEnd(arrow.application, arrow.topic, () => linePx),
     atTopicPx: positionEnd(arrow.topic, arrow.application, count =>
-      Math.min(topicArrowSpacingPx, (nodeMinPx - topicArrowSpacingPx) / count),
+      Math.min(topicArrowSpacingPx, (nodeMinHeightPx - topicArrowSpacingPx) / count),
     ),
   }
 }

@@ -23,7 +23,7 @@ import { Loaded } from '../../widgets/display/states.tsx'
 import { recordTime } from '../../widgets/display/time.ts'
 import { countFailedAgain, groupFrames } from './cause-groups.ts'
 import styles from './dead-letters.module.css'
-import type { ReplaySelection } from './replay-dialog.tsx'
+import type { SelectedDeadLetters } from './replay-dialog.tsx'
 import { texts } from './texts.ts'
 
 const words = texts.recordPanel
@@ -40,7 +40,7 @@ interface DeadLetterPanelProps {
   /** Why replay is unavailable, if it is. */
   readonly reason: string | undefined
   readonly onInspect: (letter: DeadLetterRow) => void
-  readonly onReplay: (selection: ReplaySelection) => void
+  readonly onReplay: (selection: SelectedDeadLetters) => void
 }
 
 /** Shows where a dead-letter record came from and why it failed. */

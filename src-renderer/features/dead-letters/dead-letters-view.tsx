@@ -11,7 +11,7 @@ import { ProgressBar } from '../../widgets/display/progress-bar.tsx'
 import { Banner, EmptyState, FailureState, FailureText } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import styles from './dead-letters.module.css'
-import { type Editor, ReplayDialog, type ReplaySelection } from './replay-dialog.tsx'
+import { type Editor, ReplayDialog, type SelectedDeadLetters } from './replay-dialog.tsx'
 import { texts } from './texts.ts'
 import { type DeadLetterListing, useDeadLetters } from './use-dead-letters.ts'
 import { CoverageNotice } from '../../common/records/coverage-notice.tsx'
@@ -38,7 +38,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
   const listing = useDeadLetters(connection, topic)
   const { scan, matchingCauses, failure, replayHistory } = listing
   const [causeId, setCauseId] = useState<string | null>(null)
-  const [replaySelection, setReplaySelection] = useState<ReplaySelection | null>(null)
+  const [replaySelection, setReplaySelection] = useState<SelectedDeadLetters | null>(null)
   // The checked records are kept here, so that they stay checked while a search hides their cause.
   const [checkedIds, setCheckedIds] = useState<ReadonlySet<string>>(new Set())
   const timeZone = useTimeZone()

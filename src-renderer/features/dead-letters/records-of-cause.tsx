@@ -13,7 +13,7 @@ import type { RowMarks } from '../../widgets/table/row-marks.ts'
 import { type CauseGroup, countFailedAgain } from './cause-groups.ts'
 import { DeadLetterPanel } from './dead-letter-panel.tsx'
 import styles from './dead-letters.module.css'
-import type { ReplaySelection } from './replay-dialog.tsx'
+import type { SelectedDeadLetters } from './replay-dialog.tsx'
 import { texts } from './texts.ts'
 import type { DeadLetterListing } from './use-dead-letters.ts'
 import { buildDeadLetterColumns } from './dead-letter-columns.tsx'
@@ -28,7 +28,7 @@ interface CauseProps {
   /** Whether the record inspector is open. It then follows the selected record. */
   readonly isInspecting: boolean
   readonly onInspect: (letter: DeadLetterRow) => void
-  readonly onReplay: (selection: ReplaySelection) => void
+  readonly onReplay: (selection: SelectedDeadLetters) => void
 }
 
 const recordTexts = texts.recordList

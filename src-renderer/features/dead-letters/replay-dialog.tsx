@@ -35,7 +35,7 @@ export type Editor = ComponentType<{
 }>
 
 /** The dead-letter records that the user has selected for replay. */
-export interface ReplaySelection {
+export interface SelectedDeadLetters {
   readonly recordIds: readonly string[]
   /** How many of them are replays that have failed again. */
   readonly failedAgain?: number
@@ -46,7 +46,7 @@ export interface ReplaySelection {
 interface ReplayDialogProps {
   readonly connection: string
   readonly topic: string
-  readonly selection: ReplaySelection
+  readonly selection: SelectedDeadLetters
   readonly Editor: Editor
   readonly onClose: () => void
 }

@@ -3,7 +3,7 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { FailureError } from '../../../src-main/contract/failure.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { runTask } from '../../tasks/tasks.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 
 const runTexts = texts.run
@@ -33,9 +33,9 @@ export async function runReplay(input: InputOf<'deadLetters.send'>, total: numbe
     },
   })
   if (result.failure !== null) throw new FailureError(result.failure)
-  if (result.phase === 'cancelled') return toast({ level: 'info', title: runTexts.stopped, detail: runTexts.seeList })
+  if (result.phase === 'cancelled') return showToast({ level: 'info', title: runTexts.stopped, detail: runTexts.seeList })
   const sent = result.progress?.sent ?? 0
-  toast({
+  showToast({
     level: 'info',
     title: runTexts.done(sent),
     detail: sent < total ? runTexts.missing(total - sent) : runTexts.from(topic),
@@ -43,5 +43,9 @@ export async function runReplay(input: InputOf<'deadLetters.send'>, total: numbe
 }
 
 export function showReplayFailure(error: unknown): void {
-  toast({ level: 'error', title: runTexts.failed(failureOf(error).message), detail: failureOf(error).hint ?? runTexts.seeList })
+  showToast({
+    level: 'error',
+    title: runTexts.failed(failureOf(error).message),
+    detail: failureOf(error).hint ?? runTexts.seeList,
+  })
 }

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { bridge } from '../../bridge/bridge.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 import { Select } from '../../widgets/controls/select.tsx'
 
@@ -24,7 +24,7 @@ export function DeleteOffsetsDialog(props: {
       action={texts.deleteOffsets.action}
       run={async () => {
         const { partitions } = await bridge.call('groups.deleteOffsets', { connection, group, topic })
-        toast({
+        showToast({
           level: 'info',
           title: texts.deleteOffsets.done(topic),
           detail: texts.deleteOffsets.doneDetail(partitions.length, group),
@@ -64,7 +64,7 @@ export function DeleteGroupDialog(props: {
       action={words.title}
       run={async () => {
         await bridge.call('groups.delete', { connection, group })
-        toast({ level: 'info', title: words.done(group), detail: '' })
+        showToast({ level: 'info', title: words.done(group), detail: '' })
         props.onDeleted?.()
       }}
     >

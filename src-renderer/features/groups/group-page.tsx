@@ -11,7 +11,7 @@ import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
 import { routeId } from '../../navigation/route.ts'
 import { closeTab } from '../../navigation/tabs.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
-import { RecentStrip } from '../../timeline/recent-strip.tsx'
+import { RecentEventsStrip } from '../../timeline/recent-strip.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Bar, Grow, Page, Title } from '../../widgets/layout/layout.tsx'
 import { Loaded } from '../../widgets/display/states.tsx'
@@ -90,7 +90,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
           onDeleteOffsets={() => setDialog('delete-offsets')}
         />
       </Bar>
-      {!hasHeadline && <RecentStrip connection={connection} filter={{ group }} />}
+      {!hasHeadline && <RecentEventsStrip connection={connection} filter={{ group }} />}
       <Loaded state={detailCall} lines={skeletonLines} hasChart>
         {detail => (
           <GroupViewContent

@@ -14,7 +14,7 @@ import { InFlightRecordsView } from './share/flight-view.tsx'
 import { SettingsView } from './share/settings-view.tsx'
 import { texts as shareTexts } from './share/texts.ts'
 import { TopologyView } from './topology/topology-view.tsx'
-import { PausedShopBanner as PausedSampleAppBanner } from './shop-consumers.tsx'
+import { PausedShopBanner } from './shop-consumers.tsx'
 import { AbridgedBanner, WholeDetail } from './whole-detail.tsx'
 import { texts } from './texts.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
@@ -61,7 +61,7 @@ export function GroupViewContent({ group, isLocal, rebalances, rebalanceMs, onRe
         <MissingBanner missing={detail.missing} onRetry={onReload} />
         {abridgedViews.includes(view) && !isAwaitingFirstSample(detail) && <AbridgedBanner detail={detail} />}
         <PastEndBanner pastEnd={detail.summary.pastEnd} />
-        <PausedSampleAppBanner connection={connection} group={group} />
+        <PausedShopBanner connection={connection} group={group} />
       </StableHeight>
       {view === 'lag' && isRemoteShareGroup && <Banner tone="info">{shareTexts.onlyLocal}</Banner>}
       {view === 'settings' && <SettingsView connection={connection} group={group} />}

@@ -10,7 +10,7 @@ import { buildLagMoments, type LagMoment } from './lag-moments.ts'
 import { alignLagSamples, chooseMergedPartitions } from './merged-partitions.ts'
 
 /** Beyond this many live samples, the oldest are dropped. */
-export const liveSamplesMax = 900
+export const feedSamplesMax = 900
 
 export interface LagFeed {
   readonly history: LagHistory | null
@@ -25,7 +25,7 @@ export function applyLagItem(feed: LagFeed, item: LagItem): LagFeed {
   if (item.kind === 'failure') return { ...feed, problem: { message: item.failure.message, atMs: item.atMs } }
   if (item.kind === 'history') return { history: item.history, problem: null }
   if (feed.history === null) return feed
-  const samples = [...feed.history.samples, item.sample].slice(-liveSamplesMax)
+  const samples = [...feed.history.samples, item.sample].slice(-feedSamplesMax)
   return { history: { ...feed.history, samples }, problem: null }
 }
 

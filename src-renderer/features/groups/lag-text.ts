@@ -2,7 +2,12 @@
 // in a finding, which is a sentence in which the app's diagnosis reports a problem, such as "billing is stuck."
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { stripBidiControls } from '../../common/monitoring/sentence.ts'
-import type { GroupSummary, ListedGroup, RebalanceEvent, RebalanceMember } from '../../../src-main/contract/views/groups.ts'
+import type {
+  GroupSummary,
+  DiagnosedGroupSummary,
+  RebalanceEvent,
+  RebalanceMember,
+} from '../../../src-main/contract/views/groups.ts'
 import { formatCount, formatDuration, formatSlowRate, unknownText } from '../../../src-main/shared/text/numbers.ts'
 import { isCaughtUp, type Lag, type LagTrend } from '../../../src-main/contract/lag.ts'
 import { compareNames, shortenToFit } from '../../widgets/display/short-names.ts'
@@ -52,7 +57,7 @@ export function formatCatchUp(input: CatchUp): string {
 }
 
 /** The sort key for the time to catch up. Groups that never catch up sort last; null means unknown. */
-export function catchUpSortKey(group: ListedGroup): number | null {
+export function catchUpSortKey(group: DiagnosedGroupSummary): number | null {
   if (group.trend === 'keeping-up') return 0
   if (group.secondsToCatchUp !== null) return group.secondsToCatchUp
   // The lag and its trend are known, and still there is no estimate, so the lag is not shrinking.
@@ -72,7 +77,7 @@ export const countGroupMembers = (group: GroupSummary): number | null =>
 export const hasConsumers = (group: GroupSummary): boolean =>
   countGroupMembers(group) !== 0 || (group.committedPerSecond ?? 0) > 0
 
-export const formatGroupCatchUp = (group: ListedGroup, hasProblem: boolean): string =>
+export const formatGroupCatchUp = (group: DiagnosedGroupSummary, hasProblem: boolean): string =>
   formatCatchUp({
     ...group,
     hasProblem,

@@ -6,7 +6,7 @@ import { isSameRecord, markForCompare, useComparePair, type RecordId } from '../
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import type { DecoderChoices } from '../../common/decoders/decoder-choice.ts'
 import { setProduceDraft } from '../../common/records/produce-draft.ts'
-import { readPart, readPartText, readRecordBytes, type PartName } from '../../common/records/read-part.ts'
+import { readPart, readPartText, readRecordParts, type PartName } from '../../common/records/read-part.ts'
 import { loadDraft } from '../../common/records/resend-draft.ts'
 import { texts as commonTexts } from '../../common/texts.ts'
 import { openRecordHistory } from '../../navigation/record-history.ts'
@@ -15,7 +15,7 @@ import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
 import { Grow } from '../../widgets/layout/layout.tsx'
 import { Menu, type MenuEntry } from '../../widgets/controls/menu.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { recordAsJson } from '../../common/records/record-envelope.ts'
 import { texts } from './texts.ts'
 import styles from './inspector.module.css'
@@ -88,7 +88,7 @@ function recordCopyEntries(record: RecordId, detail: RecordDetail, choices: Deco
     copyEntry('key', key, toBestText('key'), texts.copy.key),
     {
       label: texts.copy.json,
-      run: () => void copyResult(async () => recordAsJson(detail, await readRecordBytes(record, detail)), texts.copy.record),
+      run: () => void copyResult(async () => recordAsJson(detail, await readRecordParts(record, detail)), texts.copy.record),
     },
     { kind: 'separator' },
     copyEntry('value', value, hexOf, texts.copy.valueHex),
@@ -129,5 +129,5 @@ async function editAndResend(record: RecordId, detail: RecordDetail, choices: De
 
 function showFailure(title: string, error: unknown): void {
   const { message, hint } = failureOf(error)
-  toast({ level: 'error', title, detail: hint === undefined ? message : `${message} ${hint}` })
+  showToast({ level: 'error', title, detail: hint === undefined ? message : `${message} ${hint}` })
 }

@@ -7,9 +7,9 @@ import { routeId } from '../../navigation/route.ts'
 import { closeTab } from '../../navigation/tabs.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { ConnectorDialog } from './connector-dialog.tsx'
-import { hasFailed } from './connector-state.ts'
+import { hasConnectorFailed } from './connector-state.ts'
 import { texts } from './texts.ts'
 
 const words = texts.actions
@@ -45,11 +45,11 @@ export function useConnectorActions(connection: string, onChanged: () => Promise
   const awaitChange = async (change: Promise<null>, restartedName?: string) => {
     try {
       await change
-      if (restartedName !== undefined) toast({ level: 'info', title: words.restarted(restartedName), detail: '' })
+      if (restartedName !== undefined) showToast({ level: 'info', title: words.restarted(restartedName), detail: '' })
       await onChanged()
     } catch (error) {
       const { message, hint = '' } = failureOf(error)
-      toast({ level: 'error', title: words.notDone, detail: `${message} ${hint}`.trim() })
+      showToast({ level: 'error', title: words.notDone, detail: `${message} ${hint}`.trim() })
     }
   }
   const control = (connector: string, action: Control) =>
@@ -87,7 +87,7 @@ function buildMenu(
     ...controlEntryIf('resume', state === 'PAUSED' || state === 'STOPPED'),
     ...controlEntryIf('pause', state !== 'PAUSED'),
     ...(state === 'STOPPED' ? [] : [entry(`${words.stop}…`, () => actions.openDialog({ kind: 'stop', connector }))]),
-    ...controlEntryIf('restart-failed', hasFailed(summary)),
+    ...controlEntryIf('restart-failed', hasConnectorFailed(summary)),
     ...controlEntryIf('restart', state !== 'STOPPED'),
     { kind: 'separator' },
     { ...entry(words.delete, () => actions.openDialog({ kind: 'delete', connector })), tone: 'danger' },

@@ -22,7 +22,7 @@ const listTaskIds = ({ tasks }: ConnectorSummary, state: string): number[] =>
 const isInState = (connector: ConnectorSummary, state: string): boolean =>
   connector.state === state || listTaskIds(connector, state).length > 0
 
-export const hasFailed = (connector: ConnectorSummary): boolean => isInState(connector, 'FAILED')
+export const hasConnectorFailed = (connector: ConnectorSummary): boolean => isInState(connector, 'FAILED')
 
 /** Summarizes a connector's state, giving priority to the most serious problem in it or its tasks. */
 export function summarizeConnectorState(connector: ConnectorSummary): { readonly tone: Tone; readonly text: string } {
@@ -54,7 +54,7 @@ function describeInactiveState(state: string): string {
 /** The first rule that returns a sentence describes the connector. A sentence has a headline (`main`) and details (`rest`). */
 const sentenceRules = {
   failed({ connector, trace = '' }) {
-    if (!hasFailed(connector)) return undefined
+    if (!hasConnectorFailed(connector)) return undefined
     const tasks = listTaskIds(connector, 'FAILED')
     const main = isRecordError(trace) ? sentenceTexts.unreadable(connector.name) : sentenceTexts.failed(connector.name)
     return { tone: 'bad', main, rest: tasks.length === 0 ? '' : sentenceTexts.tasksStopped(tasks) }
@@ -87,13 +87,13 @@ export const describeConnector = (connector: ConnectorSummary, trace?: string): 
 
 /** Returns the selected connector if it has failed, and otherwise the first failed one. */
 export const findFailedConnector = (all: readonly ConnectorSummary[], selected: string | null): ConnectorSummary | undefined =>
-  all.find(it => it.name === selected && hasFailed(it)) ?? all.find(hasFailed)
+  all.find(it => it.name === selected && hasConnectorFailed(it)) ?? all.find(hasConnectorFailed)
 
 /** Summarizes the state of all connectors. `trace` is the stack trace of the `failed` connector. */
 export function describeConnectCluster(all: readonly ConnectorSummary[], failed?: ConnectorSummary, trace?: string): Sentence {
   if (failed !== undefined) {
     const sentence = describeConnector(failed, trace)
-    const otherFailedCount = all.filter(hasFailed).length - 1
+    const otherFailedCount = all.filter(hasConnectorFailed).length - 1
     return { ...sentence, rest: `${sentence.rest}${sentenceTexts.othersFailed(otherFailedCount)}`.trim() }
   }
   const firstWarning = all.map(it => describeConnector(it)).find(({ tone }) => tone === 'warn')

@@ -9,7 +9,7 @@ import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { Banner, EmptyState, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import type { ConnectorActions } from './connector-actions.tsx'
 import { ConnectorOffsetDialog } from './connector-offset-dialog.tsx'
 import { formatConnectorOffset, parseSinkOffset } from './connector-offsets.ts'
@@ -49,7 +49,7 @@ export function ConnectorOffsetsView({ connection, detail, kafka, actions }: Off
   const onClose = () => openDialog(null)
   const onChangeOffset = (offset: ConnectorOffset) => openDialog({ kind: 'change', offset })
   const onSaved = (warning: string | null) => {
-    if (warning !== null) toast({ level: 'warning', title: words.mayHaveMore, detail: warning })
+    if (warning !== null) showToast({ level: 'warning', title: words.mayHaveMore, detail: warning })
     return offsets.reload()
   }
   const tools = (

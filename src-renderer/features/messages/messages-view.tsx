@@ -7,7 +7,7 @@ import { FieldActionsContext } from '../../common/field-actions.ts'
 import { copyLink } from '../../navigation/copy-link.ts'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { Skeleton } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { QueryNotes } from './grid/note-line.tsx'
 import { useAddColumn } from './grid/columns/use-add-column.ts'
 import { WithHistogram } from './histogram/histogram.tsx'
@@ -189,7 +189,7 @@ function copyViewLink({ connection, topic, at: startPosition, isInspecting }: Me
   const viewState = { ...messages.urlState, ...inspectedRecord }
   const queryHasCode = hasCode(searching.search.draft.text)
   // Links never contain the JavaScript of a query, so the user is told that it is missing.
-  if (queryHasCode) toast({ level: 'info', title: texts.foot.codeOmitted, detail: texts.foot.linkWithoutCode })
+  if (queryHasCode) showToast({ level: 'info', title: texts.foot.codeOmitted, detail: texts.foot.linkWithoutCode })
   const position = startPosition === undefined ? {} : { at: startPosition }
   copyLink({ kind: 'topic', connection, topic, view: 'messages', shown: viewState, ...position })
 }

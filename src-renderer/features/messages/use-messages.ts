@@ -8,7 +8,7 @@ import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import type { ShowStats } from '../../common/records/stats-target.ts'
 import type { MessagesShown } from '../../navigation/topic-address.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { detectFormats, type RowFormats } from './grid/row-formats.ts'
 import { useMatchingRows } from './grid/use-matching-rows.ts'
 import type { TabState } from './reading/tab-state.ts'
@@ -104,7 +104,7 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
 function useIgnoredCodeNotice(stateFromLink: MessagesShown | undefined): void {
   const [hasIgnoredCode] = useState(() => hasCode(stateFromLink?.query) || hasCode(stateFromLink?.draft))
   useEffect(() => {
-    if (hasIgnoredCode) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
+    if (hasIgnoredCode) showToast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
   }, [hasIgnoredCode])
 }
 

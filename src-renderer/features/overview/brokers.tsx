@@ -10,7 +10,7 @@ import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 import { useNow } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { brokerActions, localOverview, unavailableReason, type BrokerAction, describeStopEffects } from './broker-actions.ts'
 import { buildColumns, type BrokerColumnOptions, RowActions } from './broker-columns.tsx'
 import type { BrokerRow } from './broker-rows.ts'
@@ -170,6 +170,6 @@ async function runAction({ verb, call }: BrokerAction, brokerId: number): Promis
     await bridge.call(call, { brokerId })
   } catch (error) {
     const { message, hint } = failureOf(error)
-    toast({ level: 'error', title: actionWords.failed(verb, brokerId, message), detail: hint ?? '' })
+    showToast({ level: 'error', title: actionWords.failed(verb, brokerId, message), detail: hint ?? '' })
   }
 }

@@ -20,7 +20,7 @@ import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { copyText } from '../../widgets/input/clipboard.ts'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import { Menu, type MenuEntry } from '../../widgets/controls/menu.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 
 const healthTexts = texts.health
 
@@ -108,13 +108,17 @@ async function rebalanceLeaders(connection: string): Promise<void> {
     const outcomes = await bridge.call('topics.electLeaders', { connection })
     const failed = outcomes.filter(outcome => outcome.error !== null)
     const electedCount = outcomes.length - failed.length
-    if (failed.length === 0) toast({ level: 'info', title: healthTexts.rebalanced(electedCount), detail: '' })
+    if (failed.length === 0) showToast({ level: 'info', title: healthTexts.rebalanced(electedCount), detail: '' })
     else {
       const reasons = failed.slice(0, 5).map(({ name, error, message }) => `${name}: ${message ?? error}`)
-      toast({ level: 'warning', title: healthTexts.rebalancedPartly(electedCount, failed.length), detail: reasons.join('; ') })
+      showToast({
+        level: 'warning',
+        title: healthTexts.rebalancedPartly(electedCount, failed.length),
+        detail: reasons.join('; '),
+      })
     }
   } catch (error) {
-    toast({ level: 'error', title: healthTexts.notRebalanced, detail: failureOf(error).message })
+    showToast({ level: 'error', title: healthTexts.notRebalanced, detail: failureOf(error).message })
   }
 }
 

@@ -6,7 +6,7 @@ import { openWithAction, usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { localOverview } from './broker-actions.ts'
 import type { BrokerRow } from './broker-rows.ts'
 import { Brokers } from './brokers.tsx'
@@ -88,10 +88,10 @@ function AddBroker({ disabledReason }: { readonly disabledReason: string | undef
     setAdding(true)
     try {
       const { brokerId, host, port } = await bridge.call('local.addBroker', {})
-      toast({ level: 'info', title: brokerTexts.added(brokerId, `${host}:${port}`), detail: brokerTexts.addedDetail })
+      showToast({ level: 'info', title: brokerTexts.added(brokerId, `${host}:${port}`), detail: brokerTexts.addedDetail })
     } catch (error) {
       const { message, hint } = failureOf(error)
-      toast({ level: 'error', title: brokerTexts.notAdded(message), detail: hint ?? '' })
+      showToast({ level: 'error', title: brokerTexts.notAdded(message), detail: hint ?? '' })
     } finally {
       setAdding(false)
     }
@@ -117,7 +117,7 @@ function EmptyDiskDialog({ brokerId, broker, onClose }: EmptyDiskDialogProps) {
     broker === undefined ? brokerTexts.itsReplicas : brokerTexts.replicasOf(broker.replicaCount, broker.logBytes)
   const empty = async () => {
     await bridge.call('local.emptyBroker', { brokerId })
-    toast({ level: 'info', title: brokerTexts.emptied(brokerId), detail: brokerTexts.emptiedDetail })
+    showToast({ level: 'info', title: brokerTexts.emptied(brokerId), detail: brokerTexts.emptiedDetail })
   }
   return (
     <ConfirmDialog

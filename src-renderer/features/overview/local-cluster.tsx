@@ -4,7 +4,7 @@ import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Banner } from '../../widgets/display/states.tsx'
 import { recoveryText } from '../../widgets/display/storage-problems.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
 
@@ -76,7 +76,7 @@ export function useStartCluster(): { readonly isBusy: boolean; readonly start: (
       await bridge.call('local.start', undefined)
     } catch (error) {
       const { message, hint } = failureOf(error)
-      toast({ level: 'error', title: words.notAllStarted, detail: `${message} ${hint ?? ''}` })
+      showToast({ level: 'error', title: words.notAllStarted, detail: `${message} ${hint ?? ''}` })
     } finally {
       setBusy(false)
     }

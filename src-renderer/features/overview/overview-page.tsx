@@ -8,7 +8,7 @@ import { useConnection } from '../../common/cluster/connections.ts'
 import { useHasNoController } from '../../common/monitoring/diagnosis.ts'
 import { useLocalOf } from '../../common/cluster/local-cluster.ts'
 import { openPage } from '../../navigation/tabs.ts'
-import { RecentStrip } from '../../timeline/recent-strip.tsx'
+import { RecentEventsStrip } from '../../timeline/recent-strip.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Page, Scroll } from '../../widgets/layout/layout.tsx'
 import { FailureState, MissingBanner, Skeleton, StaleBanner, useNow } from '../../widgets/display/states.tsx'
@@ -130,7 +130,7 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
       ) : (
         <LocalBrokers rows={rows} samples={samples} local={local} overview={overview} highlighted={broker} />
       )}
-      <RecentStrip connection={view.id} isCard />
+      <RecentEventsStrip connection={view.id} isCard />
       <div className={styles.lines}>
         <ConnectLine key={bootstrap} connection={view.id} bootstrap={bootstrap} />
         <SampleShopCard connection={view.id} />

@@ -5,7 +5,7 @@ import type { RetireProgress } from '../../../src-main/contract/views/local-clus
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { runTask } from '../../tasks/tasks.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './broker-texts.ts'
 import type { BrokerView } from '../../../src-main/contract/views/cluster.ts'
 import { formatBytes } from '../../../src-main/shared/text/numbers.ts'
@@ -79,13 +79,14 @@ export async function retire(brokerId: number, throttleBytesPerSecond: number | 
           cancel,
         },
       })
-      if (failure !== null) toast({ level: 'error', title: words.failed(brokerId, failure.message), detail: failure.hint ?? '' })
+      if (failure !== null)
+        showToast({ level: 'error', title: words.failed(brokerId, failure.message), detail: failure.hint ?? '' })
     },
   })
 }
 
 function showResult(brokerId: number, isCancelled: boolean): void {
-  toast(
+  showToast(
     isCancelled
       ? { level: 'warning', title: words.stays(brokerId), detail: words.staysDetail }
       : { level: 'info', title: words.isRetired(brokerId), detail: '' },

@@ -7,7 +7,7 @@ import { useLocalCluster } from '../../common/cluster/local-cluster.ts'
 import { openPage, useTabs } from '../../navigation/tabs.ts'
 import { usePreferences } from '../../preferences/preferences.ts'
 import { useRemembered } from '../../preferences/use-remembered.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useClientCode } from './connect-line.tsx'
 import { texts } from './texts.ts'
 import type { TopicSummary } from '../../../src-main/contract/views/topics.ts'
@@ -117,7 +117,7 @@ function useToastWhenAllDone(steps: FirstStepsState | undefined): void {
     const isLoading = isShown === undefined
     if (isLoading) return
     const hasJustDisappeared = wasShown.current && !isShown
-    if (hasJustDisappeared && areAllDone) toast({ level: 'info', title: words.allDone, detail: words.allDoneDetail })
+    if (hasJustDisappeared && areAllDone) showToast({ level: 'info', title: words.allDone, detail: words.allDoneDetail })
     wasShown.current = isShown
   }, [isShown, areAllDone])
 }

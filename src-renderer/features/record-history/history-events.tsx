@@ -95,7 +95,13 @@ export function GroupEvents({ connection, record, group: groupHistory }: GroupEv
 }
 
 /** Shows the events of a consumer that is not a member of one of the listed groups. */
-export function ConsumerEvents({ connection, consumer }: { readonly connection: string; readonly consumer: ConsumerHistory }) {
+export function UnlistedConsumerEvents({
+  connection,
+  consumer,
+}: {
+  readonly connection: string
+  readonly consumer: ConsumerHistory
+}) {
   return (
     <div role="group" aria-label={consumer.clientId}>
       <div className={styles.line}>

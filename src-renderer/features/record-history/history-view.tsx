@@ -19,7 +19,7 @@ import { HistoryAxis } from './history-axis.tsx'
 import { mayChangeSoon } from './history-layout.ts'
 import styles from './history.module.css'
 import { texts } from './texts.ts'
-import { ConsumerEvents, GroupEvents, HistoryEventList } from './history-events.tsx'
+import { UnlistedConsumerEvents, GroupEvents, HistoryEventList } from './history-events.tsx'
 
 const words = texts.history
 
@@ -97,7 +97,7 @@ export function HistoryView({ connection, history }: { readonly connection: stri
           ))}
           {moreGroupsButton}
           {consumers.map(consumer => (
-            <ConsumerEvents key={consumer.clientKey} connection={connection} consumer={consumer} />
+            <UnlistedConsumerEvents key={consumer.clientKey} connection={connection} consumer={consumer} />
           ))}
           {moreConsumersButton}
         </div>

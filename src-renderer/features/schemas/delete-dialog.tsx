@@ -8,7 +8,7 @@ import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { formatAgo } from '../../../src-main/shared/text/numbers.ts'
 import { FailureText, useNow } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { formatList } from '../../../src-main/shared/text/lists.ts'
 import { texts } from './texts.ts'
 import styles from './schemas.module.css'
@@ -38,7 +38,7 @@ export function DeleteDialog({ connection, subject, versions, version, onClose, 
   const targetName = version === null ? subject : texts.subject.versionOf(subject, version)
   const run = async () => {
     await bridge.call('registry.delete', { connection, subject, version, isPermanent })
-    toast({ level: 'info', title: isPermanent ? deletionTexts.permanentDone : deletionTexts.done, detail: targetName })
+    showToast({ level: 'info', title: isPermanent ? deletionTexts.permanentDone : deletionTexts.done, detail: targetName })
     onDeleted(isPermanent && toDelete.length === versions.length)
   }
   return (

@@ -7,7 +7,7 @@ import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { Headline } from '../../common/monitoring/headline.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { useDebounced } from '../../widgets/use-debounced.ts'
 import { DraftEditor, type SchemaDraft } from './draft-editor.tsx'
@@ -128,7 +128,7 @@ function RegisterButton({ draft, disabledReason, onRegistered }: RegisterButtonP
   const readOnlyReason = useReadOnlyReason(draft.connection)
   const { run, isRunning, failure } = useAction(async () => {
     const { id, version } = await bridge.call('registry.register', draft)
-    toast({ level: 'info', title: words.registered(version), detail: words.registeredDetail(draft.subject, id) })
+    showToast({ level: 'info', title: words.registered(version), detail: words.registeredDetail(draft.subject, id) })
     onRegistered()
   })
   return (

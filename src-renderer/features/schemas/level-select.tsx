@@ -1,7 +1,7 @@
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { Select } from '../../widgets/controls/select.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { formatCompatibility, texts } from './texts.ts'
 
 const words = texts.level
@@ -37,11 +37,11 @@ export function LevelSelect({ connection, subject, level, inherited, onChanged }
   const change = async (next: string) => {
     try {
       await bridge.call('registry.setLevel', { connection, subject, level: next === inheritValue ? null : next })
-      toast({ level: 'info', title: words.changed, detail: subject ?? words.allSubjects })
+      showToast({ level: 'info', title: words.changed, detail: subject ?? words.allSubjects })
       onChanged()
     } catch (error) {
       const { message, hint } = failureOf(error)
-      toast({ level: 'error', title: words.notChanged, detail: [message, hint].filter(Boolean).join('. ') })
+      showToast({ level: 'error', title: words.notChanged, detail: [message, hint].filter(Boolean).join('. ') })
     }
   }
   return (

@@ -10,7 +10,7 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import { formatBytes } from '../../../src-main/shared/text/numbers.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { SettingRow } from './setting-row.tsx'
 import styles from './settings.module.css'
 import { texts } from './texts.ts'
@@ -64,7 +64,7 @@ function ResetCluster({ local, size }: ResetClusterProps) {
   const name = folderName(local.dataDirectory)
   const run = async () => {
     await bridge.call('local.reset', { confirm: local.dataDirectory })
-    toast({ level: 'info', title: texts.reset.done, detail: texts.reset.doneDetail(local.dataDirectory) })
+    showToast({ level: 'info', title: texts.reset.done, detail: texts.reset.doneDetail(local.dataDirectory) })
   }
   const bytes = size?.brokers.reduce((sum, broker) => sum + broker.bytes, 0)
   return (

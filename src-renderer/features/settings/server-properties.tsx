@@ -10,7 +10,7 @@ import { Chip } from '../../widgets/display/marks.tsx'
 import { Banner, EmptyState, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { SettingsSection } from './setting-row.tsx'
 import styles from './settings.module.css'
 import { texts } from './texts.ts'
@@ -107,7 +107,7 @@ async function* restartOneByOne(brokerIds: readonly number[], signal: AbortSigna
     }
   } catch (error) {
     const { message, hint } = failureOf(error)
-    toast({ level: 'error', title: words.notRestarted, detail: [message, hint].filter(Boolean).join(' ') })
+    showToast({ level: 'error', title: words.notRestarted, detail: [message, hint].filter(Boolean).join(' ') })
   }
 }
 

@@ -8,7 +8,7 @@ import { failureOf } from '../../bridge/bridge.ts'
 import { routeId } from '../../navigation/route.ts'
 import { openPage, useTabs } from '../../navigation/tabs.ts'
 import { runTask, type TaskState } from '../../tasks/tasks.ts'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import type { SliceSide } from './record-cards.tsx'
 import type { SliceForm } from './slice-form.ts'
 import { texts } from './texts.ts'
@@ -102,7 +102,7 @@ function notifyIfHidden(run: SliceRun): void {
   if (useTabs.getState().activeId === routeId(route)) return
   const { main, rest, tone } = summarizeRun(run)
   const action = { label: runTexts.show, run: () => openPage(route) }
-  toast({ level: tone === 'bad' ? 'error' : 'info', title: main, detail: run.failure?.message ?? rest, action })
+  showToast({ level: tone === 'bad' ? 'error' : 'info', title: main, detail: run.failure?.message ?? rest, action })
 }
 
 const sumRecords = (all: readonly { readonly records: number }[]): number => all.reduce((total, it) => total + it.records, 0)

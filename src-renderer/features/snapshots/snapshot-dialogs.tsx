@@ -9,7 +9,7 @@ import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { useNow } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './snapshots.module.css'
 import { savedText, describeChangesSince } from './snapshot-text.ts'
@@ -117,7 +117,7 @@ export function RestoreDialog({ snapshot: { name, savedAtMs, since: changesSince
   const restore = async () => {
     // Restoring first saves the current state as another snapshot.
     const { replaced: snapshotOfPreviousState } = await bridge.call('snapshots.restore', { name })
-    toast({ level: 'info', title: words.done(name), detail: words.replaced(snapshotOfPreviousState.name) })
+    showToast({ level: 'info', title: words.done(name), detail: words.replaced(snapshotOfPreviousState.name) })
   }
   return (
     <ConfirmDialog title={words.title(name)} action={words.action} isOpen onClose={onClose} run={restore}>

@@ -3,7 +3,7 @@
 import { useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import type { TimelineEvent, ShownKind } from '../../../src-main/contract/views/timeline.ts'
 import { useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
-import { toAxisRange, timesOf } from '../../charts/time-view.ts'
+import { toAxisRange, axisToTimeRange } from '../../charts/time-view.ts'
 import { useWidth, useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisState, AxisView } from '../../timeline/axis-view.ts'
@@ -55,11 +55,11 @@ export function TimelineStage(props: StageProps) {
   }
   // Kept outside of React state, so that moving the pointer doesn't re-render this component.
   const [hover] = useState(createHoverStore)
-  // The pointer handling works with ranges in any unit. `toAxisRange` and `timesOf` convert time ranges to and from those.
+  // The pointer handling works with ranges in any unit. `toAxisRange` and `axisToTimeRange` convert time ranges to and from those.
   const handlers = useAxisPointer(chartElement, {
     widthPx,
     range: () => toAxisRange(view.store.getState().range),
-    pan: (from, byMs) => view.drag(timesOf(from), byMs),
+    pan: (from, byMs) => view.drag(axisToTimeRange(from), byMs),
     zoom: (factor, atMs) => {
       view.zoom(factor, atMs)
       // The wheel event is handled, so the page must not scroll.
@@ -68,7 +68,7 @@ export function TimelineStage(props: StageProps) {
     // A drag with Shift, or on the time labels at the bottom, selects a period and passes it to the callback. Any other drag pans.
     markerAt: ({ y }, hasShift) => {
       const selectsPeriod = hasShift || y > layout.timesY
-      return selectsPeriod ? period => view.mark(timesOf(period)) : undefined
+      return selectsPeriod ? period => view.mark(axisToTimeRange(period)) : undefined
     },
     onClick: point => onSelect(markAt(point) ?? null),
     onHover: point => hover.setState({ point }),

@@ -9,7 +9,7 @@ import { Dialog } from '../../widgets/dialogs/dialog.tsx'
 import { formatDuration, plural } from '../../../src-main/shared/text/numbers.ts'
 import { Status } from '../../widgets/display/marks.tsx'
 import { useNow } from '../../widgets/display/states.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { formatList } from '../../../src-main/shared/text/lists.ts'
 import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
@@ -52,7 +52,7 @@ export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words: 
       hasFailures.current = true
       setOutcomes(results)
     } else {
-      toast({ level: 'info', title: actionWords.done(topicsText), detail: '' })
+      showToast({ level: 'info', title: actionWords.done(topicsText), detail: '' })
       onDone?.()
     }
   }

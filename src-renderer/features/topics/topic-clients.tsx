@@ -17,7 +17,7 @@ import { classes } from '../../widgets/classes.ts'
 import { formatAgo, unknownText } from '../../../src-main/shared/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
-import { texts, clientTexts as words } from './texts.ts'
+import { texts, clientTexts } from './texts.ts'
 import listStyles from './list/topic-list.module.css'
 import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
@@ -86,7 +86,7 @@ export function ClientLinks({ connection, uses, namedMax, omitted = 0, nowMs }: 
             {applicationName(application)}
           </PageLink>
           {idleSinceMs !== null && nowMs !== undefined && ` (${formatAgo(idleSinceMs, nowMs)})`}
-          {does === 'reads' && !application.isGroup && ` (${words.noGroup})`}
+          {does === 'reads' && !application.isGroup && ` (${clientTexts.noGroup})`}
         </Fragment>
       ))}
       {uses.length > namedMax && (
@@ -103,8 +103,8 @@ export function ClientLinks({ connection, uses, namedMax, omitted = 0, nowMs }: 
 
 export const producersColumn = (connection: string, { producers, since }: ObservedClients): Column<TopicRow> => ({
   id: 'writers',
-  title: words.producedBy,
-  hint: words.since(since),
+  title: clientTexts.producedBy,
+  hint: clientTexts.since(since),
   widthPx: 120,
   grows: true,
   // The rank by which columns are hidden when the table is too narrow.
@@ -115,7 +115,7 @@ export const producersColumn = (connection: string, { producers, since }: Observ
   },
   render({ topic }) {
     const uses = producers.get(topic.name)
-    if (uses === undefined) return <span className="muted">{topic.internal ? unknownText : words.noProducers}</span>
+    if (uses === undefined) return <span className="muted">{topic.internal ? unknownText : clientTexts.noProducers}</span>
     return (
       <span className={classes('cut', listStyles.users)} title={listNames(uses)}>
         <ClientLinks connection={connection} uses={uses} namedMax={2} />
@@ -137,17 +137,17 @@ export function TopicClients({ connection, topic }: { readonly connection: strin
   const omittedConsumerCount = applicationMap.whole?.omittedUses ?? 0
   // Null for a remote cluster, whose brokers don't report producers.
   const observedSince = watchedSinceMs === null ? null : formatWatchedSince(watchedSinceMs, asOfMs, timeZone)
-  const noProducersText = observedSince === null ? words.unknownProducers : words.noProducersSince(observedSince)
+  const noProducersText = observedSince === null ? clientTexts.unknownProducers : clientTexts.noProducersSince(observedSince)
   const renderSentence = (label: string, clients: readonly NamedUse[], omittedCount = 0) => (
     <>
       {label} <ClientLinks connection={connection} uses={clients} namedMax={4} omitted={omittedCount} nowMs={asOfMs} />.
     </>
   )
   return (
-    <p className={styles.users} title={observedSince === null ? undefined : words.since(observedSince)}>
-      {producers.length === 0 ? noProducersText : renderSentence(words.producedBy, producers)}{' '}
-      {consumers.length > 0 && renderSentence(words.consumedBy, consumers, omittedConsumerCount)}
-      {uncheckedGroupCount !== undefined && ` ${words.uncheckedGroups(uncheckedGroupCount)}`}
+    <p className={styles.users} title={observedSince === null ? undefined : clientTexts.since(observedSince)}>
+      {producers.length === 0 ? noProducersText : renderSentence(clientTexts.producedBy, producers)}{' '}
+      {consumers.length > 0 && renderSentence(clientTexts.consumedBy, consumers, omittedConsumerCount)}
+      {uncheckedGroupCount !== undefined && ` ${clientTexts.uncheckedGroups(uncheckedGroupCount)}`}
     </p>
   )
 }

@@ -3,7 +3,7 @@
 import type { TransactionRow } from '../../../src-main/contract/views/transactions.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { offsetsTopic, type BlockingTransaction } from './blocking-transactions.ts'
 import { texts } from './texts.ts'
 import { partitionNames } from './transaction-columns.tsx'
@@ -40,7 +40,7 @@ export function AbortTransactionDialog({ connection, row, waitingRecords, onClos
       action={texts.abort.action}
       run={async () => {
         await bridge.call('transactions.abort', { connection, transactionalId })
-        toast({ level: 'info', title: texts.abort.done(transactionalId), detail: '' })
+        showToast({ level: 'info', title: texts.abort.done(transactionalId), detail: '' })
         onDone()
       }}
     >
@@ -71,7 +71,7 @@ export function AbortHangingDialog({
       run={async () => {
         for (const { topic, partition, lastStableOffset: startOffset } of hangingPartitions)
           await bridge.call('transactions.abortHanging', { connection, topic, partition, startOffset })
-        toast({ level: 'info', title: texts.abort.hangingDone(names), detail: '' })
+        showToast({ level: 'info', title: texts.abort.hangingDone(names), detail: '' })
         onDone()
       }}
     >

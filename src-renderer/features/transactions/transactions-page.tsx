@@ -11,7 +11,7 @@ import { Page } from '../../widgets/layout/layout.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { toast } from '../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { listOpenTransactions, type BlockingTransaction } from './blocking-transactions.ts'
 import { texts } from './texts.ts'
 import { transactionColumns } from './transaction-columns.tsx'
@@ -132,7 +132,7 @@ function confirmAbortOfFirst(blockers: readonly BlockingTransaction[], onAbort: 
   const isAbortable = ({ kind }: BlockingTransaction) => texts.blocking.notAbortable[kind] === undefined
   const firstAbortable = blockers.find(isAbortable)
   if (firstAbortable === undefined)
-    toast({ level: 'info', title: texts.abort.noCandidate, detail: texts.abort.noCandidateDetail })
+    showToast({ level: 'info', title: texts.abort.noCandidate, detail: texts.abort.noCandidateDetail })
   else onAbort(firstAbortable)
 }
 

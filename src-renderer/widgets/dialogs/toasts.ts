@@ -30,7 +30,7 @@ const toDuplicateKey = ({ cause, title, detail }: Omit<Toast, 'id'>): string =>
  * Shows a toast, replacing any with the same text or cause. Info toasts disappear after a few seconds; warnings and errors stay until
  * they are closed.
  */
-export function toast(message: Omit<Toast, 'id'>): void {
+export function showToast(message: Omit<Toast, 'id'>): void {
   const id = (lastId += 1)
   useToasts.setState(({ toasts }) => ({
     toasts: [...toasts.filter(shown => toDuplicateKey(shown) !== toDuplicateKey(message)), { ...message, id }].slice(-toastsMax),

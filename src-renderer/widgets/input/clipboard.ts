@@ -1,5 +1,5 @@
 import { texts } from '../texts.ts'
-import { toast } from '../dialogs/toasts.ts'
+import { showToast } from '../dialogs/toasts.ts'
 
 const words = texts.clipboard
 
@@ -7,8 +7,8 @@ const words = texts.clipboard
 export async function copyText(text: string, what: string = words.copied): Promise<void> {
   try {
     await navigator.clipboard.writeText(text)
-    toast({ level: 'info', title: what, detail: '' })
+    showToast({ level: 'info', title: what, detail: '' })
   } catch {
-    toast({ level: 'error', title: words.notCopied, detail: words.notAllowed })
+    showToast({ level: 'error', title: words.notCopied, detail: words.notAllowed })
   }
 }

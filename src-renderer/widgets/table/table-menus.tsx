@@ -4,7 +4,7 @@ import { IconButton } from '../controls/button.tsx'
 import { copyText } from '../input/clipboard.ts'
 import { plural } from '../../../src-main/shared/text/numbers.ts'
 import { texts } from '../texts.ts'
-import { toast } from '../dialogs/toasts.ts'
+import { showToast } from '../dialogs/toasts.ts'
 import { Menu, type MenuEntry } from '../controls/menu.tsx'
 import type { Column } from './column.ts'
 import { type CopyFormat, copyFormats, rowsAsText } from './copy-rows.ts'
@@ -38,7 +38,7 @@ export function CopyRowsMenu<Row>({ choice, rows, complete: loadFullRows }: Omit
       await copyText(rowsAsText(fullRows, choice.shown, format), words.rowsCopied(plural(rows.length, 'row'), format))
     } catch (error) {
       const { message, hint = '' } = failureOf(error)
-      toast({ level: 'error', title: texts.clipboard.notCopied, detail: `${message} ${hint}`.trim() })
+      showToast({ level: 'error', title: texts.clipboard.notCopied, detail: `${message} ${hint}`.trim() })
     }
   }
   const copyEntries = copyFormats.map(format => ({ label: words.copyAs(format), run: () => void copy(format) }))

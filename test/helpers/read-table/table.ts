@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { expect, onTestFinished, vi } from 'vitest'
-import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
@@ -93,7 +93,7 @@ export const conditions = {
   'retention during the scan': {
     async intercept({ api, topic, body, admin, send }) {
       if (api === 'Fetch' && !isFormatSample(body as RequestOf<typeof fetch>))
-        await deleteRecords(admin, [{ topic, partition: 1, beforeOffset: 4 }])
+        await deleteRecordsBefore(admin, [{ topic, partition: 1, beforeOffset: 4 }])
       return await send()
     },
     misses: { isMissed: index => index < 4, gap: { reason: 'deleted', partitions: [1], records: 4 } },

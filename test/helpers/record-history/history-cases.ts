@@ -2,7 +2,7 @@ import { expect, type ExpectStatic, type TestContext, vi } from 'vitest'
 import { alterConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { standardAuthorizer } from '../../../broker-core/kafka/model/broker-configs/restricted.ts'
 import { addAcls } from '../../../broker-core/client/admin/acls.ts'
-import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createTopics, deleteTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -179,7 +179,7 @@ const recordCases: readonly CaseDefinition[] = [
       await test.consume(test.group, 2)
       const deletion = { fromMs: Date.now(), toMs: Infinity, beforeOffset: 1 }
       test.log.deletions.push(deletion)
-      await deleteRecords(test.cluster.admin, [{ topic: test.log.topic, partition: 0, beforeOffset: 1 }])
+      await deleteRecordsBefore(test.cluster.admin, [{ topic: test.log.topic, partition: 0, beforeOffset: 1 }])
       deletion.toMs = Date.now()
       await test.expectHistory(0, { ...deliveredOnce, all: { outcome: 'deleted' } })
       await test.expectHistory(0, { requests: withEvent({ cause: 'delete-records', clientId: 'operator' }) })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
-import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
@@ -60,7 +60,7 @@ it('the fake brokers respond as a real broker in the same state does', async () 
   await simulate({ brokers: 1 }, async ({ client, talk, port, eventually }) => {
     const topic = await createTopic(talk, port, { name: 'orders', replicationFactor: 1, configs })
     await produceTo(talk, port, topic, batchOf(range(10).map(String), {}, epochMs))
-    await deleteRecords(client, [{ ...orders, beforeOffset: 3 }])
+    await deleteRecordsBefore(client, [{ ...orders, beforeOffset: 3 }])
     const join = async (group: string) => {
       const consumer = startConsuming(client, { 'group.id': group, 'group.protocol': 'classic' }, ['orders'], {
         receive: () => undefined,

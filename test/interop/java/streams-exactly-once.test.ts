@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished } from 'vitest'
-import type { StreamsGroup } from '../../../broker-core/client/admin/streams-group.ts'
+import type { DescribedStreamsGroup } from '../../../broker-core/client/admin/streams-group.ts'
 import { startApacheKafka } from '../../helpers/apache-kafka.ts'
 import { startBrokerProcesses } from '../../helpers/broker-processes.mjs'
 import { runOurs } from '../kafka-commands/run-ours.ts'
@@ -101,7 +101,7 @@ function watchGroup(bootstrap: string) {
   const describeGroup = async (flag: string) =>
     (await runOurs(`streams-groups --bootstrap-server ${bootstrap} --describe --group paid-orders ${flag}`.split(' '))).stdout
   async function describeTasks(): Promise<string> {
-    const { groupState, members = [] } = JSON.parse((await describeGroup('--json')) || '{}') as Partial<StreamsGroup>
+    const { groupState, members = [] } = JSON.parse((await describeGroup('--json')) || '{}') as Partial<DescribedStreamsGroup>
     const counts = members.map(({ assignment }) =>
       [assignment.activeTasks, assignment.standbyTasks].map(tasks => tasks.flatMap(ids => ids.partitions).length).join('+'),
     )

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import type { StreamsGroup } from '../../../broker-core/client/admin/streams-group.ts'
+import type { DescribedStreamsGroup } from '../../../broker-core/client/admin/streams-group.ts'
 import { startCluster } from '../../helpers/in-process-cluster.ts'
 import { withoutTraces } from '../kafka-commands/comparable.ts'
 import { startKafkaTools } from '../kafka-commands/kafka-tools.ts'
@@ -35,7 +35,7 @@ it('STR-04, STR-07, STR-11: two instances of a Kafka Streams application share t
   async function describeTasks(): Promise<string> {
     const { groupState, members = [] } = JSON.parse(
       (await run('streams-groups --describe --group count --json')) || '{}',
-    ) as Partial<StreamsGroup>
+    ) as Partial<DescribedStreamsGroup>
     const counts = members.map(({ assignment }) =>
       [assignment.activeTasks, assignment.standbyTasks].map(tasks => tasks.flatMap(ids => ids.partitions).length).join('+'),
     )

@@ -1,4 +1,4 @@
-import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
@@ -173,7 +173,7 @@ async function runBatchJob(apps: Applications, plan: ConsumerPlan): Promise<void
       if (topic === 'profiles' || !random.chance(0.15)) continue
       const deletion = { fromMs: apps.nowMs(), toMs: Infinity, beforeOffset: offset }
       log.deletions.push(deletion)
-      const results = await deleteRecords(client, [{ topic, partition, beforeOffset: offset }]).catch(onlyKafkaErrors)
+      const results = await deleteRecordsBefore(client, [{ topic, partition, beforeOffset: offset }]).catch(onlyKafkaErrors)
       if (results?.[0]?.error === 'NONE') deletion.toMs = apps.nowMs()
     }
   }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
+import type { GroupDetails } from '../../../broker-core/client/admin/describe-group.ts'
 import { formatMembersTable } from '../../../src-main/cli/kafka/groups/groups-describe.ts'
 
-const reconcilingGroup: GroupDescription = {
+const reconcilingGroup: GroupDetails = {
   groupId: 'billing',
   type: 'consumer',
   state: 'Reconciling',

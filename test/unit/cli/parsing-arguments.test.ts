@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import { rejoinSplitWords } from '../../../src-main/cli/own/completion.ts'
 import { parseConfigPairs, parseEntities } from '../../../src-main/cli/kafka/configs/config-entities.ts'
-import { flag, parseArguments, optionalText, text, texts, integer } from '../../../src-main/cli/shell/options.ts'
+import { flag, parseArguments, optionalText, text, repeatableOption, integer } from '../../../src-main/cli/shell/options.ts'
 import { partitionPattern } from '../../../src-main/cli/kafka/topics/get-offsets.ts'
 
 const options = {
   list: flag(''),
   topic: text('', ''),
-  property: texts('', ''),
+  property: repeatableOption('', ''),
   state: optionalText('', ''),
   partitions: integer('', ''),
-  props: { ...texts('', ''), takesMany: true },
+  props: { ...repeatableOption('', ''), takesMany: true },
 }
 const given = (line: string) => parseArguments(line.split(' '), options).given
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { noMetadata, withReply } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { deferringMetadata, LargeReply } from '../../../broker-core/client/metadata/large-reply.ts'
+import { lazyMetadataApi, LargeReply } from '../../../broker-core/client/metadata/large-reply.ts'
 import { WireFormatError } from '../../../broker-core/kafka/base/bytes/wire-format-error.ts'
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { decodeResponse, encodeResponse } from '../../../broker-core/kafka/protocol/frames.ts'
@@ -38,7 +38,7 @@ const toFrame = (version: number) => Buffer.concat(encodeResponse(metadata, vers
 
 it.each([4, 9, 13])('decodes a large response of version %i in slices, with the same result', async version => {
   const frame = toFrame(version)
-  const large = decodeResponse(deferringMetadata, version, frame).body
+  const large = decodeResponse(lazyMetadataApi, version, frame).body
   expect(large).toBeInstanceOf(LargeReply)
   const topics: unknown[] = []
   const rest = await (large as LargeReply).decode(timers, topic => topics.push(topic))
@@ -46,7 +46,7 @@ it.each([4, 9, 13])('decodes a large response of version %i in slices, with the 
 })
 
 it('rejects a large response that is cut off', async () => {
-  const large = decodeResponse(deferringMetadata, 13, toFrame(13).subarray(0, -40)).body as LargeReply
+  const large = decodeResponse(lazyMetadataApi, 13, toFrame(13).subarray(0, -40)).body as LargeReply
   await expect(large.decode(timers, () => undefined)).rejects.toThrow(WireFormatError)
 })
 

@@ -4,7 +4,7 @@ import { isReadRequest } from '../../../broker-core/kafka/protocol/read-requests
 import { createWriteGuards } from '../../../src-main/api/write-guards.ts'
 import { createConnectionGuard } from '../../../src-main/connections/connection-guard.ts'
 import type { Connections } from '../../../src-main/connections/connections.ts'
-import { isReadRequest as isHttpRead } from '../../../src-main/connections/http/read-requests.ts'
+import { isHttpReadRequest } from '../../../src-main/connections/http/read-requests.ts'
 import { registryClient } from '../../../src-main/connections/registry/client.ts'
 import { mockRegistry } from '../../helpers/mock-registry.ts'
 
@@ -34,7 +34,7 @@ describe('what counts as a read', () => {
     ['POST', '/', false],
     ['PUT', '/connector-plugins/a/config/validate', false],
   ])('HTTP: %s %s: %s', (method, path, isRead) => {
-    expect(isHttpRead(path, { method })).toBe(isRead)
+    expect(isHttpReadRequest(path, { method })).toBe(isRead)
   })
 
   it('an HTTP client without a guard sends no write', async () => {

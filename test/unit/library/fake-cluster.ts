@@ -1,5 +1,5 @@
 import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
-import type { GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
+import type { GroupDetails } from '../../../broker-core/client/admin/describe-group.ts'
 import { type ClientActivity, mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
 import { FailureError } from '../../../src-main/contract/failure.ts'
 import type { PublicFinding } from '../../../src-main/contract/views/findings.ts'
@@ -22,7 +22,7 @@ export class FakeCluster {
   /** The entries of each partition, by topic. */
   readonly topics = new Map<string, Entry[][]>()
   topicId = 'first'
-  group: GroupDescription | undefined
+  group: GroupDetails | undefined
   offsets: PartitionOffset[] = []
   activity: ClientActivity = mergeActivity([], 0)
   findings: () => Promise<readonly PublicFinding[]> = async () => []

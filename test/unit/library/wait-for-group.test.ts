@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { DescribedGroupMember, GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
+import type { DescribedGroupMember, GroupDetails } from '../../../broker-core/client/admin/describe-group.ts'
 import type { ConsumedTopic } from '../../../broker-core/traffic/consuming/consumed-topics.ts'
 import type { ObservedMember } from '../../../broker-core/traffic/groups/members.ts'
 import type { Position } from '../../../broker-core/traffic/consuming/positions.ts'
@@ -17,7 +17,7 @@ const createMember = (clientId: string, partitions: readonly number[], subscribe
   }) as Partial<DescribedGroupMember> as DescribedGroupMember
 
 const createGroup = (members: readonly DescribedGroupMember[], state = 'Stable') =>
-  ({ groupId: 'billing', type: 'classic', state, members }) as GroupDescription
+  ({ groupId: 'billing', type: 'classic', state, members }) as GroupDetails
 
 /** The group `billing` consumes `orders`. An offset of -1 is not committed. */
 function createCluster(logs: readonly (readonly Entry[])[], offsets: readonly number[] = []): FakeCluster {
@@ -42,7 +42,7 @@ it.each([waitUntilConsumed, waitUntilAssigned])('explains a missing group, with 
   expect(await readTimeout(wait(cluster))).toContain('The group does not exist. Groups: biling.')
 })
 
-it.each<[GroupDescription, string | undefined]>([
+it.each<[GroupDetails, string | undefined]>([
   [createGroup([createMember('app', [0])]), 'No member of group billing is assigned orders-1 and orders-2.'],
   [createGroup([createMember('app', [0, 2]), createMember('other', [1])]), undefined],
   [createGroup([createMember('app', [])], 'PreparingRebalance'), undefined],
@@ -139,7 +139,7 @@ describe('waitForConsumed', () => {
     expect(await listLagging(['other'])).toEqual(['other'])
   })
 
-  it.each<[GroupDescription, string[] | undefined, string]>([
+  it.each<[GroupDetails, string[] | undefined, string]>([
     [createGroup([], 'Empty'), undefined, 'The group has no members. It has no subscriptions and no committed offsets.'],
     [createGroup([createMember('app', [], ['order'])]), undefined, 'Topic order does not exist.'],
     [createGroup([]), ['orders', 'refunds'], 'Topic refunds does not exist.'],
@@ -167,7 +167,7 @@ describe('waitForAssignment', () => {
     ])
   })
 
-  it.each<[GroupDescription, string]>([
+  it.each<[GroupDetails, string]>([
     [createGroup([], 'Empty'), 'The group has no members. Expected: at least 1.'],
     [createGroup([createMember('app', [0, 1])], 'Reconciling'), 'It is rebalancing (Reconciling).'],
     [createGroup([createMember('app', [], [])]), 'It does not subscribe to any existing topic.'],

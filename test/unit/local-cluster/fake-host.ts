@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { createFaultInjector } from '../../../src-main/chaos/faults/cluster-faults.ts'
 import type { BrokerExit, BrokerHandle, RunBroker } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
-import { clusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
+import { createClusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
 import type { AddedBroker } from '../../../src-main/local-cluster/cluster-shape.ts'
 
 export const shape = {
@@ -74,7 +74,7 @@ export function host(added: readonly AddedBroker[] = []) {
   }
   const renewal: { problem: string | undefined } = { problem: undefined }
   const brokers = new Map<string, ReturnType<typeof fakeBroker>[]>()
-  const cluster = clusterHost({
+  const cluster = createClusterHost({
     shape: { ...shape, added },
     createFaultInjector,
     run: (properties, onEvent, onRecovery) => {

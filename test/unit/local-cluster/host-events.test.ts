@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { hostEvents } from '../../../src-main/local-cluster/host-events.ts'
+import { createHostEvents } from '../../../src-main/local-cluster/host-events.ts'
 
 it('remembers whether an external client has connected, until the cluster is reset', () => {
-  const log = hostEvents(() => 0)
+  const log = createHostEvents(() => 0)
   const connect = (software: string, client = 'billing-1') =>
     log.add(1, { level: 'info', event: 'connection.client', fields: { software, client } })
   connect('brokerbench')

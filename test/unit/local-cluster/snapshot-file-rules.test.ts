@@ -6,7 +6,7 @@ import { nodeDisk } from '../../../broker-core/kafka/env/node/disk/disk.ts'
 import { journalHeader } from '../../../broker-core/kafka/env/postponed/change-journal.ts'
 import type { ClusterShape } from '../../../src-main/local-cluster/cluster-shape.ts'
 import { openDataDirectory } from '../../../src-main/local-cluster/data/data-directory.ts'
-import { hostSnapshots } from '../../../src-main/local-cluster/snapshots/host-snapshots.ts'
+import { createHostSnapshots } from '../../../src-main/local-cluster/snapshots/host-snapshots.ts'
 import { realVolume } from '../../../src-main/local-cluster/snapshots/linked-copy.ts'
 import { findSnapshot } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
 import { SnapshotStore } from '../../../src-main/local-cluster/snapshots/snapshot-store.ts'
@@ -33,7 +33,7 @@ async function openSnapshots(rules?: FileRules) {
     overrides: {},
   }
   const host = { shape, commits: 0, stop: () => Promise.resolve(), commit: () => void (host.commits += 1) }
-  const snapshots = hostSnapshots({
+  const snapshots = createHostSnapshots({
     store: () => Promise.resolve(store),
     brokers: () => [],
     replaceBrokers: async (_why, work) => void (await work(host)),

@@ -3,7 +3,7 @@ import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metada
 import { initProducerId } from '../../../broker-core/kafka/protocol/messages/22-init-producer-id.ts'
 import { runTrafficQuery } from '../../../broker-core/traffic/traffic.ts'
 import type { BrokerHandle, RunBroker } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
-import { hostTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
+import { createHostTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
 import { playedTraffic } from '../../helpers/played-traffic.ts'
 
 /** Fake brokers that only track traffic. Each has seen one request from each of its clients. */
@@ -19,7 +19,7 @@ function fakeHost() {
     }
     return handle as BrokerHandle
   }
-  const host = hostTraffic(run, clock.nowMs)
+  const host = createHostTraffic(run, clock.nowMs)
   function start(brokerId: number, clients: number) {
     const played = (next = playedTraffic())
     const request = (clientId: string) => played.connect(clientId).ask(metadata, 9, {})()
@@ -80,7 +80,7 @@ it('leaves out the share partitions of a broker that fails, and those of a leade
     const recordsInFlight = () => (answer === undefined ? Promise.reject(new Error('it has ended')) : Promise.resolve(answer))
     return { ended: new Promise(() => undefined), recordsInFlight } as unknown as BrokerHandle
   }
-  const host = hostTraffic(run, () => 0)
+  const host = createHostTraffic(run, () => 0)
   const ignore = () => undefined
   for (const id of ['0', '1', '2']) host.run(new Map([['node.id', id]]), ignore, ignore)
   expect(await host.traffic.inFlight({})).toEqual([led(0, 9), led(1, 7)])

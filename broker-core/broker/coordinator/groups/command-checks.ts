@@ -1,7 +1,7 @@
 // The checks that the group coordinator runs before it handles any command. Each returns a decision that only sends an error
 // response, or undefined if the command may proceed. A command's `ticket` identifies the client request that awaits the response.
 
-import { answer as respond } from '../runtime/machine.ts'
+import { replyWithoutChange } from '../runtime/machine.ts'
 import { joinRefusal } from './classic/draft.ts'
 import type { GroupCommand } from './commands.ts'
 import type { GroupDecision } from './common/decision.ts'
@@ -24,13 +24,13 @@ function rejectTooManyGroups(state: GroupsState, command: GroupCommand): GroupDe
   if (isShareCommand(command)) return createsShareGroup(command) ? refusedShareCommand(command, { error }) : undefined
   switch (command.kind) {
     case 'join':
-      return respond(command.ticket, joinRefusal(error, command.memberId))
+      return replyWithoutChange(command.ticket, joinRefusal(error, command.memberId))
     case 'consumer-heartbeat':
-      return respond(command.ticket, refusedHeartbeat(error))
+      return replyWithoutChange(command.ticket, refusedHeartbeat(error))
     case 'streams-heartbeat':
-      return respond(command.ticket, rejectHeartbeat({ error, message: 'The coordinator has too many groups.' }))
+      return replyWithoutChange(command.ticket, rejectHeartbeat({ error, message: 'The coordinator has too many groups.' }))
     case 'commit-offsets':
-      return respond(command.ticket, error)
+      return replyWithoutChange(command.ticket, error)
     default:
       return undefined
   }
@@ -50,16 +50,16 @@ function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupD
       const isEmptyStreamsGroup = streamsGroupIn(state, command.groupId)?.members.size === 0
       return isEmptyStreamsGroup
         ? undefined
-        : respond(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+        : replyWithoutChange(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
     }
     case 'consumer-heartbeat': {
       const message = `Group ${command.groupId} is not a consumer group, but a ${type} group.`
-      return respond(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
+      return replyWithoutChange(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
     }
     case 'commit-offsets':
     case 'delete-offsets':
       // A streams group has committed offsets, like a consumer group. A share group has none.
-      return type === 'share' ? respond(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
+      return type === 'share' ? replyWithoutChange(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
     default:
       return undefined
   }
@@ -70,5 +70,5 @@ function rejectZombieProducer({ offsets }: GroupsState, command: GroupCommand): 
   if (command.kind !== 'commit-offsets' || command.producer === undefined) return undefined
   const openEpoch = offsets.pendingEpoch(command.producer.producerId)
   const isZombie = openEpoch !== undefined && command.producer.producerEpoch < openEpoch
-  return isZombie ? respond(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
+  return isZombie ? replyWithoutChange(command.ticket, 'INVALID_PRODUCER_EPOCH') : undefined
 }

@@ -1,8 +1,8 @@
 // The commands of the group coordinator's state machine. Each is a client's request, an expired timer, or a notice from another part of
 // the broker. A command's `ticket` identifies the waiting request, and the ticket's type parameter is the type of the response.
-import type { TopicPartition } from '../../../kafka/model/ids.ts'
+import type { ProducerIdAndEpoch, TopicPartition } from '../../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import type { FactProducer, Ticket } from '../runtime/machine.ts'
+import type { Ticket } from '../runtime/machine.ts'
 import type { ClassicProtocol, JoinReply, SyncReply } from './classic/classic-group.ts'
 import type { MemberTimeoutCommand } from './common/members.ts'
 import type { ConsumerHeartbeatCommand } from './consumer/commands.ts'
@@ -79,7 +79,7 @@ export interface CommitOffsetsCommand extends MemberIdentity {
   readonly retentionTimeMs: number
   readonly offsets: readonly OffsetInCommit[]
   /** The producer's id and epoch. Only set for TxnOffsetCommit, whose offsets are pending until the transaction ends (TXN-08). */
-  readonly producer?: FactProducer
+  readonly producer?: ProducerIdAndEpoch
 }
 
 /** One error code for the whole request, or one for each partition in the order of the request. */
@@ -103,7 +103,7 @@ export interface DeleteGroupCommand {
 export interface CompleteTransactionCommand {
   readonly kind: 'complete-transaction'
   readonly ticket: Ticket<KafkaErrorName>
-  readonly producer: FactProducer
+  readonly producer: ProducerIdAndEpoch
   readonly coordinatorEpoch: number
   readonly committed: boolean
   /** From transaction version 2 on (KIP-890), the marker's producer epoch must be greater than that of the transaction (TXN-12). */

@@ -1,6 +1,6 @@
 // A "fact" is one change to the group coordinator's state. Most facts are written as records to `__consumer_offsets`, and applied again
 // when a new coordinator loads that log.
-import type { FactProducer } from '../runtime/machine.ts'
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import type { ConsumerFact } from './consumer/consumer-group.ts'
 import type { StoredOffset } from './offsets/offset-store.ts'
@@ -26,13 +26,13 @@ export interface OffsetFact {
   /** Undefined if the offset was deleted. */
   readonly offset: StoredOffset | undefined
   /** Set for a commit within a transaction. The offset is then pending until that producer's transaction ends. */
-  readonly producer?: FactProducer
+  readonly producer?: ProducerIdAndEpoch
 }
 
 /** A transaction marker, which applies the producer's pending offsets if `committed` is true, and otherwise discards them. */
 interface TransactionEndedFact {
   readonly kind: 'transaction-ended'
-  readonly producer: FactProducer
+  readonly producer: ProducerIdAndEpoch
   readonly coordinatorEpoch: number
   readonly committed: boolean
 }

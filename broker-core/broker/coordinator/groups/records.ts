@@ -6,7 +6,8 @@ import type { RecordValueOf } from '../../../kafka/protocol/persisted/coordinato
 import { groupMetadataRecord } from '../../../kafka/protocol/persisted/group/classic-group.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../kafka/protocol/persisted/group/group-record.ts'
 import { offsetCommitRecord } from '../../../kafka/protocol/persisted/group/offsets.ts'
-import type { FactProducer, PersistedFact, PersistedRecord } from '../runtime/machine.ts'
+import type { PersistedFact, PersistedRecord } from '../runtime/machine.ts'
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import { consumerFactOf, encodeConsumerFact } from './consumer/records.ts'
 import { type ClassicGroup, type ClassicMember, emptyClassicGroup, metadataFor } from './classic/classic-group.ts'
 import { subscribedTopicsOf } from './classic/subscribed-topics.ts'
@@ -116,7 +117,7 @@ function readRecord({ key, value }: PersistedRecord): GroupRecord | undefined {
 function decodeOffset(
   { group: groupId, topic, partition }: { readonly group: string; readonly topic: string; readonly partition: number },
   value: RecordValueOf<typeof offsetCommitRecord> | null,
-  producer: FactProducer | undefined,
+  producer: ProducerIdAndEpoch | undefined,
 ): OffsetFact {
   const offset: StoredOffset | undefined =
     value === null

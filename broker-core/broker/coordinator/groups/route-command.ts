@@ -3,7 +3,7 @@
 // `classicGroupIn`, `consumerGroupIn` and `streamsGroupIn` return undefined if the group is missing or has another type.
 
 import { unreachable } from '../../../kafka/base/assert.ts'
-import { answer as respondWithoutChange, noChange, replyTo } from '../runtime/machine.ts'
+import { replyWithoutChange, noChange, replyTo } from '../runtime/machine.ts'
 import { decideCommit } from './classic/commit.ts'
 import { decideHeartbeat, decideLeave } from './classic/membership.ts'
 import { decideSync } from './classic/sync.ts'
@@ -138,7 +138,7 @@ function decideCompleteTransaction(state: GroupsState, command: CompleteTransact
   // its marker has 6, and a marker with 5 is left over from the previous transaction.
   const epochBump = command.transactionVersion >= 2 ? 1 : 0
   const isStaleMarker = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
-  if (isStaleMarker) return respondWithoutChange(ticket, 'INVALID_PRODUCER_EPOCH')
+  if (isStaleMarker) return replyWithoutChange(ticket, 'INVALID_PRODUCER_EPOCH')
   return {
     ...noChange,
     facts: [{ kind: 'transaction-ended', producer, coordinatorEpoch, committed }],

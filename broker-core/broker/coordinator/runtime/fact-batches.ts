@@ -2,7 +2,8 @@
 import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
 import { encodeBatch, type RecordToWrite } from '../../../kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../../kafka/records/control-records.ts'
-import type { FactProducer, PersistedFact, PersistedMarker, PersistedRecord } from './machine.ts'
+import type { PersistedFact, PersistedMarker, PersistedRecord } from './machine.ts'
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 
 interface BatchContext {
   readonly crc32c: Crc32c
@@ -75,7 +76,7 @@ export class FactBatches {
   }
 }
 
-const isSameProducer = (left: FactProducer | undefined, right: FactProducer | undefined): boolean =>
+const isSameProducer = (left: ProducerIdAndEpoch | undefined, right: ProducerIdAndEpoch | undefined): boolean =>
   left?.producerId === right?.producerId && left?.producerEpoch === right?.producerEpoch
 
 function encodeRecords(records: readonly PersistedRecord[], timestampMs: number, context: BatchContext): Uint8Array {

@@ -1,3 +1,4 @@
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 
 /**
@@ -41,19 +42,14 @@ export interface PersistedRecord {
   readonly key: Uint8Array
   /** Null for a tombstone. */
   readonly value: Uint8Array | null
-  readonly producer?: FactProducer
+  readonly producer?: ProducerIdAndEpoch
 }
 
 export interface PersistedMarker {
   readonly kind: 'marker'
-  readonly producer: FactProducer
+  readonly producer: ProducerIdAndEpoch
   readonly coordinatorEpoch: number
   readonly committed: boolean
-}
-
-export interface FactProducer {
-  readonly producerId: number
-  readonly producerEpoch: number
 }
 
 /**
@@ -85,7 +81,7 @@ export type RefusalOf<Value> = (error: KafkaErrorName) => Value
 export const noChange: Decision<never, never> = { facts: [], replies: [], timers: [], effects: [] }
 
 /** A decision that only responds to a request. */
-export const answer = <Value>(ticket: Ticket<Value>, value: Value): Decision<never, never> => ({
+export const replyWithoutChange = <Value>(ticket: Ticket<Value>, value: Value): Decision<never, never> => ({
   ...noChange,
   replies: [replyTo(ticket, value)],
 })

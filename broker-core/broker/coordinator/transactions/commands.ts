@@ -1,14 +1,10 @@
 // The inputs and outputs of the transaction coordinator's state machine. A request or a timer becomes a *command*. The coordinator turns
 // it into a *decision*: the state changes to write to `__transaction_state` (*facts*), the responses, and the markers to send.
 // A command's `ticket` identifies the caller that is waiting for the response. Its type argument is the type of that response.
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Decision, Ticket } from '../runtime/machine.ts'
 import type { TopicPartitions, Transaction, TransactionVersion } from './transaction.ts'
-
-export interface ProducerIdAndEpoch {
-  readonly producerId: number
-  readonly producerEpoch: number
-}
 
 export interface InitReply extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName

@@ -4,7 +4,7 @@
 // With transaction version 2 (KIP-890), every EndTxn bumps the epoch. After `epochMax`, the producer rolls over to a new id with epoch 0.
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import { answer as replyOnly, noChange, replyTo } from '../runtime/machine.ts'
+import { replyWithoutChange, noChange, replyTo } from '../runtime/machine.ts'
 import type { CompleteCommand, EndCommand, EndReply, TransactionDecision } from './commands.ts'
 import {
   epochAfter,
@@ -12,7 +12,7 @@ import {
   isEpochExhausted,
   isEpochSpent,
   isPrepared,
-  next as transition,
+  applyTransition,
   noEpoch,
   noPartitions,
   noProducerId,
@@ -29,15 +29,15 @@ type Verdict = KafkaErrorName | 'prepare' | 'prepare without partitions'
 
 /** Handles EndTxn, both before transaction version 2 (TXN-10, TXN-11) and with it (TXN-23, TXN-24). */
 export function decideEnd(transaction: Transaction | undefined, command: EndCommand, nowMs: number): TransactionDecision {
-  if (transaction === undefined) return replyOnly(command.ticket, refusedEnd('INVALID_PRODUCER_ID_MAPPING'))
+  if (transaction === undefined) return replyWithoutChange(command.ticket, refusedEnd('INVALID_PRODUCER_ID_MAPPING'))
   const verdict = command.clientVersion >= 2 ? judgeWithVersion2(transaction, command) : judgeBeforeVersion2(transaction, command)
   if (verdict === 'prepare' || verdict === 'prepare without partitions') {
     const hasPartitions = verdict === 'prepare'
     return prepare(transaction, command, nowMs, hasPartitions)
   }
-  if (verdict !== 'NONE') return replyOnly(command.ticket, refusedEnd(verdict))
+  if (verdict !== 'NONE') return replyWithoutChange(command.ticket, refusedEnd(verdict))
   const { producerId, producerEpoch } = transaction
-  return replyOnly(command.ticket, { error: 'NONE', producerId, producerEpoch })
+  return replyWithoutChange(command.ticket, { error: 'NONE', producerId, producerEpoch })
 }
 
 /** TXN-11: before version 2, the request must have the stored producer id and epoch. */
@@ -113,11 +113,11 @@ function prepare(transaction: Transaction, command: EndCommand, nowMs: number, h
   const rollsOver = bumpsEpoch && isEpochExhausted(transaction)
   if (rollsOver && command.freshProducerId === undefined) {
     // The caller allocates a producer id, and repeats the command with it.
-    return replyOnly(command.ticket, { ...refusedEnd('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })
+    return replyWithoutChange(command.ticket, { ...refusedEnd('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })
   }
   // `previousEpoch` is the epoch that the client may still have. A client's epoch is never above `epochMax`.
   const bumpedEpochs = { producerEpoch: epochAfter(transaction), previousEpoch: Math.min(transaction.producerEpoch, epochMax) }
-  const prepared = transition(transaction, {
+  const prepared = applyTransition(transaction, {
     status: command.committed ? 'PrepareCommit' : 'PrepareAbort',
     partitions: hasPartitions ? transaction.partitions : noPartitions,
     startMs: hasPartitions ? transaction.startMs : nowMs,
@@ -139,7 +139,7 @@ function prepare(transaction: Transaction, command: EndCommand, nowMs: number, h
  */
 export function prepareFencedAbort(transaction: Transaction, nowMs: number, previousEpoch: number): TransactionDecision {
   return storeAndSendMarkers(
-    transition(transaction, {
+    applyTransition(transaction, {
       status: 'PrepareAbort',
       producerEpoch: epochAfter(transaction),
       previousEpoch,
@@ -166,7 +166,7 @@ export function decideComplete(
   if (transaction === undefined || transaction !== command.prepared)
     return { ...noChange, replies: [replyTo(command.ticket, 'NONE')] }
   const rollsOver = transaction.nextProducerId !== noProducerId
-  const completed = transition(transaction, {
+  const completed = applyTransition(transaction, {
     status: transaction.status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
     partitions: noPartitions,
     lastUpdateMs: nowMs,

@@ -1,17 +1,18 @@
 // Decides how the transaction coordinator handles InitProducerId for a transactional id. A decision lists the state to store (`facts`)
-// and the responses to send; `answer` builds one that only responds. In the command, `ticket` identifies the waiting request, and
+// and the responses to send. In the command, `ticket` identifies the waiting request, and
 // `expected` is the producer id and epoch of a client that wants to recover (KIP-360). It is undefined for a newly started producer.
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import { answer, replyTo } from '../runtime/machine.ts'
-import type { InitCommand, InitReply, ProducerIdAndEpoch, TransactionDecision } from './commands.ts'
+import { replyWithoutChange, replyTo } from '../runtime/machine.ts'
+import type { InitCommand, InitReply, TransactionDecision } from './commands.ts'
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import { prepareFencedAbort } from './end.ts'
 import {
   epochMax,
   isEpochExhausted,
   isEpochSpent,
   isPrepared,
-  next as applyChange,
+  applyTransition,
   noEpoch,
   noPartitions,
   noProducerId,
@@ -27,12 +28,12 @@ export function decideInit(transaction: Transaction | undefined, command: InitCo
   // A client with an unknown producer id is fenced, except while markers are being written: ending the transaction may have given it a
   // new producer id that is not yet the current one (TXN-23).
   const isUnknownProducer = expected !== undefined && !isPrepared(transaction) && !isKnownProducer(transaction, expected)
-  if (isUnknownProducer) return answer(ticket, refusedInit('PRODUCER_FENCED'))
+  if (isUnknownProducer) return replyWithoutChange(ticket, refusedInit('PRODUCER_FENCED'))
   switch (transaction.status) {
     case 'PrepareCommit':
     case 'PrepareAbort':
     case 'PrepareEpochFence':
-      return answer(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))
+      return replyWithoutChange(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))
     case 'Ongoing':
       return abortAndFence(transaction, command, nowMs)
     case 'Empty':
@@ -42,7 +43,7 @@ export function decideInit(transaction: Transaction | undefined, command: InitCo
         ? rotateProducerId(transaction, command, nowMs)
         : bumpEpoch(transaction, command, nowMs)
     case 'Dead':
-      return answer(ticket, refusedInit('INVALID_PRODUCER_ID_MAPPING'))
+      return replyWithoutChange(ticket, refusedInit('INVALID_PRODUCER_ID_MAPPING'))
     default:
       return unreachable(transaction.status)
   }
@@ -76,7 +77,7 @@ function isKnownProducer(transaction: Transaction, expected: ProducerIdAndEpoch)
 /** TXN-02: aborts the open transaction, which bumps the epoch. The client is told to retry, and is initialized after the abort. */
 function abortAndFence(transaction: Transaction, { ticket, expected }: InitCommand, nowMs: number): TransactionDecision {
   const isZombie = expected !== undefined && expected.producerEpoch !== transaction.producerEpoch
-  if (isZombie) return answer(ticket, refusedInit('PRODUCER_FENCED'))
+  if (isZombie) return replyWithoutChange(ticket, refusedInit('PRODUCER_FENCED'))
   // If the current producer has sent the request, its epoch is remembered as the previous one, so that its retry is not fenced.
   const abortDecision = prepareFencedAbort(transaction, nowMs, expected?.producerEpoch ?? noEpoch)
   return { ...abortDecision, replies: [replyTo(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))] }
@@ -95,7 +96,7 @@ function rotateProducerId(transaction: Transaction, command: InitCommand, nowMs:
   if (freshProducerId === undefined) return requestProducerId(command)
   return storeAndRespond(
     command,
-    applyChange(transaction, {
+    applyTransition(transaction, {
       ...buildEmptyState(timeoutMs, nowMs),
       producerId: freshProducerId,
       producerEpoch: 0,
@@ -111,13 +112,13 @@ function bumpEpoch(transaction: Transaction, command: InitCommand, nowMs: number
   if (expected !== undefined && expected.producerEpoch !== transaction.producerEpoch) {
     // A retry of a request that has already bumped the epoch gets the same epoch again.
     const isRetry = transaction.previousEpoch !== noEpoch && expected.producerEpoch === transaction.previousEpoch
-    if (!isRetry) return answer(command.ticket, refusedInit('PRODUCER_FENCED'))
-    return storeAndRespond(command, applyChange(transaction, change))
+    if (!isRetry) return replyWithoutChange(command.ticket, refusedInit('PRODUCER_FENCED'))
+    return storeAndRespond(command, applyTransition(transaction, change))
   }
   const previousEpoch = expected === undefined ? noEpoch : transaction.producerEpoch
   return storeAndRespond(
     command,
-    applyChange(transaction, { ...change, producerEpoch: transaction.producerEpoch + 1, previousEpoch }),
+    applyTransition(transaction, { ...change, producerEpoch: transaction.producerEpoch + 1, previousEpoch }),
   )
 }
 
@@ -144,4 +145,4 @@ function storeAndRespond({ ticket, transactionalId }: InitCommand, transaction: 
 
 /** Changes nothing. The caller then allocates a producer id, and repeats the command with it as `freshProducerId`. */
 const requestProducerId = ({ ticket }: InitCommand): TransactionDecision =>
-  answer(ticket, { ...refusedInit('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })
+  replyWithoutChange(ticket, { ...refusedInit('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })

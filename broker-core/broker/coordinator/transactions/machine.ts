@@ -2,7 +2,7 @@
 // *facts* (new states of transactions, which are written to the log and applied by `evolve`), *replies*, *timers*, and *effects* (markers
 // to send). A command's `ticket` identifies the request that is waiting for the reply.
 import { unreachable } from '../../../kafka/base/assert.ts'
-import { answer as replyWithoutChange, type Machine, replyTo, noChange } from '../runtime/machine.ts'
+import { replyWithoutChange, type Machine, replyTo, noChange } from '../runtime/machine.ts'
 import type {
   SendMarkers,
   TransactionCommand,
@@ -10,9 +10,9 @@ import type {
   TransactionFact,
   TransactionsState,
   AddPartitionsCommand,
-  ProducerIdAndEpoch,
   VerifyCommand,
 } from './commands.ts'
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import { decideComplete, decideEnd, prepareFencedAbort } from './end.ts'
 import { decideInit, refusedInit } from './init-producer-id.ts'
 import { decodeTransactionFact, encodeTransactionFact } from './records.ts'
@@ -23,7 +23,7 @@ import {
   includesPartition,
   isEpochSpent,
   isPrepared,
-  next as applyTransition,
+  applyTransition,
   noPartitions,
   type Transaction,
   withPartitions,

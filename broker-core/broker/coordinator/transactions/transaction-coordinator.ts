@@ -15,13 +15,13 @@ import type {
   EndCommand,
   EndReply,
   InitReply,
-  ProducerIdAndEpoch,
   SendMarkers,
   TransactionCommand,
   TransactionFact,
   TransactionsState,
   VerifyCommand,
 } from './commands.ts'
+import type { ProducerIdAndEpoch } from '../../../kafka/model/ids.ts'
 import {
   describeTransactionIn,
   listTransactionsIn,

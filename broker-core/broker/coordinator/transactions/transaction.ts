@@ -54,7 +54,7 @@ const validTransitions: Readonly<Record<TransactionStatus, readonly TransactionS
 }
 
 /** Returns the transaction with the change applied. Asserts that the change of state is valid. */
-export function next(
+export function applyTransition(
   transaction: Transaction,
   change: Partial<Transaction> & { readonly status: TransactionStatus },
 ): Transaction {

@@ -1,5 +1,5 @@
 import { quotaEntityKey, type MetadataImage, type QuotaEntityPart } from '../../controller/image.ts'
-import { Rate, defaultWindow, windowMs, type RateWindow } from './rate.ts'
+import { Rate, defaultWindow, windowMs, type QuotaWindow } from './rate.ts'
 import { setNewest } from '../../../kafka/base/newest-entries.ts'
 
 type BandwidthQuota = 'producer_byte_rate' | 'consumer_byte_rate'
@@ -21,10 +21,10 @@ const ratesMax = 10_000
  */
 export class ClientQuotas {
   readonly #getMetadata: () => MetadataImage
-  readonly #window: RateWindow
+  readonly #window: QuotaWindow
   readonly #rates = new Map<string, Rate>()
 
-  constructor(image: () => MetadataImage, window: RateWindow = defaultWindow) {
+  constructor(image: () => MetadataImage, window: QuotaWindow = defaultWindow) {
     this.#getMetadata = image
     this.#window = window
   }

@@ -1,6 +1,6 @@
 import { ipOf } from '../../../kafka/env/network.ts'
 import { quotaEntityKey, type MetadataImage } from '../../controller/image.ts'
-import { Rate, defaultWindow, type RateWindow } from './rate.ts'
+import { Rate, defaultWindow, type QuotaWindow } from './rate.ts'
 import { setNewest } from '../../../kafka/base/newest-entries.ts'
 
 /** Rates are kept for at most this many addresses. The least recently used one is dropped first. */
@@ -10,10 +10,10 @@ const addressesMax = 10_000
 export class ConnectionQuotas {
   readonly #image: () => MetadataImage
   readonly #nowMs: () => number
-  readonly #window: RateWindow
+  readonly #window: QuotaWindow
   readonly #rates = new Map<string, Rate>()
 
-  constructor(image: () => MetadataImage, nowMs: () => number, window: RateWindow = defaultWindow) {
+  constructor(image: () => MetadataImage, nowMs: () => number, window: QuotaWindow = defaultWindow) {
     this.#image = image
     this.#window = window
     this.#nowMs = nowMs

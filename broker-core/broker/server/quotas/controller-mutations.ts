@@ -5,13 +5,13 @@ import { setNewest } from '../../../kafka/base/newest-entries.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { ClientQuotas, QuotaClient } from './client-quotas.ts'
 import { createMutationApis, type MutatedCluster, type MutatedTopic, type MutationApi } from './mutation-apis.ts'
-import type { RateWindow } from './rate.ts'
+import type { QuotaWindow } from './rate.ts'
 import { TokenBucket } from './token-bucket.ts'
 
 interface MutationDeps extends MutatedCluster {
   readonly quotas: ClientQuotas
   /** `controller.quota.window.…`; without it, Kafka's defaults. */
-  readonly window?: RateWindow
+  readonly window?: QuotaWindow
   nowMs(): number
 }
 

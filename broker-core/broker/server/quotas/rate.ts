@@ -1,5 +1,5 @@
 /** QUO-03: the time over which a rate is measured. */
-export interface RateWindow {
+export interface QuotaWindow {
   /** `quota.window.num` */
   readonly samplesMax: number
   /** `quota.window.size.seconds` */
@@ -7,13 +7,13 @@ export interface RateWindow {
 }
 
 /** Kafka's defaults. */
-export const defaultWindow: RateWindow = { samplesMax: 11, sampleMs: 1000 }
+export const defaultWindow: QuotaWindow = { samplesMax: 11, sampleMs: 1000 }
 
 /** QUO-03: `throttle_time_ms` is an int32, which the delay for a tiny quota would exceed. */
 export const throttleMsMax = 2 ** 31 - 1
 
 /** The minimum time over which a client's rate is measured, so that its first requests do not count as a burst. */
-export const windowMs = ({ sampleMs, samplesMax }: RateWindow): number => Math.max(1, samplesMax - 1) * sampleMs
+export const windowMs = ({ sampleMs, samplesMax }: QuotaWindow): number => Math.max(1, samplesMax - 1) * sampleMs
 
 interface Sample {
   readonly startMs: number
@@ -23,7 +23,7 @@ interface Sample {
 /** Measures a rate, such as bytes per second, for a quota. Amounts are summed into samples of `sampleMs`, which expire one by one. */
 export class Rate {
   readonly #mode: 'whole-window' | 'since-first'
-  readonly #window: RateWindow
+  readonly #window: QuotaWindow
   #samples: Sample[] = []
 
   /**

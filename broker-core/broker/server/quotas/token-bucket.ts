@@ -1,4 +1,4 @@
-import { defaultWindow, type RateWindow, throttleMsMax } from './rate.ts'
+import { defaultWindow, type QuotaWindow, throttleMsMax } from './rate.ts'
 
 /**
  * The token bucket of KIP-599, which is refilled at the quota's rate (`perSecond`). A client may take more tokens than the bucket has.
@@ -11,7 +11,7 @@ export class TokenBucket {
   #lastTakenAtMs = 0
 
   /** A full bucket holds the tokens of one whole quota window, which a client may use in a single burst. */
-  constructor({ sampleMs, samplesMax }: RateWindow = defaultWindow) {
+  constructor({ sampleMs, samplesMax }: QuotaWindow = defaultWindow) {
     this.#burstSeconds = (samplesMax * sampleMs) / 1000
   }
 

@@ -5,7 +5,7 @@ import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { type AcknowledgementBatch, acknowledgementsOf } from '../../share/acknowledgements.ts'
 import type { AcknowledgeResult } from '../../share/deliveries.ts'
-import type { Worker as ShareMember } from '../../share/activity-log.ts'
+import type { ShareMemberIdentity } from '../../share/activity-log.ts'
 import type { ShareSettings } from '../../share/settings.ts'
 import type { SharePartitions } from '../../share/share-partitions.ts'
 import type { ShareSessions } from '../../share/share-sessions.ts'
@@ -23,7 +23,7 @@ export interface ShareDeps extends PartitionDirectory {
   settingsOf(groupId: string): ShareSettings
 }
 
-export interface ShareCaller extends ShareMember {
+export interface ShareCaller extends ShareMemberIdentity {
   readonly groupId: string
   readonly context: RequestContext
 }

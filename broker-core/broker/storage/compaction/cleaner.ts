@@ -3,7 +3,7 @@ import type { Log } from '../log.ts'
 import type { LogContext } from '../log-context.ts'
 import { StorageFailure } from '../partition-log.ts'
 import { type Cleanable, type CleanableLog, decideCompaction } from './cleanable.ts'
-import { compactLog, mayBeCompacted, type SyncMode } from './compaction-pass.ts'
+import { compactLog, isCompactionAllowed, type SyncMode } from './compaction-pass.ts'
 import type { CompactionResult, Pause } from './compaction-run.ts'
 
 /** New segments are synced to disk in the background. The other mode, `now`, blocks. */
@@ -59,7 +59,7 @@ export class Cleaner {
    */
   *cleanNow(log: Log): Generator<Pause, CompactionResult | undefined> {
     while (this.#isRunning) yield 'wait'
-    if (!mayBeCompacted(log) || this.#uncleanable.has(log)) return undefined
+    if (!isCompactionAllowed(log) || this.#uncleanable.has(log)) return undefined
     const cleanable = this.#unlessLocked(() => decideCompaction(cleanableOf(log), this.#context.env.clock.nowMs()))
     return cleanable === undefined ? undefined : yield* this.#clean(log, cleanable, syncInBackground)
   }
@@ -94,7 +94,7 @@ export class Cleaner {
     const nowMs = this.#context.env.clock.nowMs()
     let dirtiest: { log: Log; cleanable: Cleanable } | undefined
     for (const log of this.#directory.logs()) {
-      if (!mayBeCompacted(log) || this.#uncleanable.has(log) || skippedLogs.has(log)) continue
+      if (!isCompactionAllowed(log) || this.#uncleanable.has(log) || skippedLogs.has(log)) continue
       const cleanable = this.#unlessLocked(() => decideCompaction(cleanableOf(log), nowMs))
       if (cleanable?.isDue === true && (dirtiest === undefined || cleanable.dirtyRatio > dirtiest.cleanable.dirtyRatio))
         dirtiest = { log, cleanable }

@@ -9,7 +9,7 @@ import { type CompactionOutput, type CompactionResult, CompactionRun, type Pause
  * A log is not compacted while it is being copied to another log directory, because the copy could then have a record but miss the
  * tombstone that deletes it (CLEAN-01, CLEAN-09, REPL-18).
  */
-export const mayBeCompacted = (log: Log): boolean => log.config.compact && !log.isClosed && !log.copying.isUnderWay
+export const isCompactionAllowed = (log: Log): boolean => log.config.compact && !log.isClosed && !log.copying.isUnderWay
 
 /** How a new segment is synced to disk: `beside` does it in the background, and `now` blocks, for passes that run without a break. */
 export type SyncMode = 'now' | 'beside'
@@ -57,7 +57,7 @@ class SegmentRewriter implements CompactionOutput {
   }
 
   get isStale(): boolean {
-    return !mayBeCompacted(this.#log) || this.#log.generation !== this.#startGeneration
+    return !isCompactionAllowed(this.#log) || this.#log.generation !== this.#startGeneration
   }
 
   begin(baseOffset: number): void {

@@ -1,7 +1,7 @@
 // Rolls a segment, applies retention or compacts a log on request, without waiting for the periodic work.
 // The tasks are generators that yield between steps, so that the broker can serve requests. Yielding `wait` asks to be resumed later.
 import type { Cleaner } from '../compaction/cleaner.ts'
-import { mayBeCompacted } from '../compaction/compaction-pass.ts'
+import { isCompactionAllowed } from '../compaction/compaction-pass.ts'
 import type { Pause } from '../compaction/compaction-run.ts'
 import type { Log } from '../log.ts'
 import type { StorageEnv, LogSummary, MaintenanceResult, MaintenanceTask } from './log-directory-port.ts'
@@ -65,7 +65,7 @@ function applyRetention(log: Log, env: StorageEnv): Removed {
 /** Returns what was removed, or the reason why the log cannot be compacted. */
 function* compact(log: Log, cleaner: Cleaner): Generator<Pause, Removed | FailureReason> {
   if (!log.config.compact) return 'its cleanup.policy does not contain compact'
-  if (!mayBeCompacted(log)) return 'it is being copied to another log directory'
+  if (!isCompactionAllowed(log)) return 'it is being copied to another log directory'
   // A log's generation increases whenever it loses segments or is truncated.
   const generationBefore = log.generation
   const result = yield* cleaner.cleanNow(log)

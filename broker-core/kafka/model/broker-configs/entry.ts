@@ -40,22 +40,22 @@ export const anyCase = (...oneOf: readonly string[]): Bounds => ({ oneOf, isAnyC
 export const longMax = '9223372036854775807'
 
 /** A dynamic property, which can be changed at runtime for one broker or for the whole cluster. */
-export const open = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
+export const clusterWide = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
   type,
   fallback,
   ...bounds,
 })
 /** A read-only property, which only changes with a restart. */
 export const readOnly = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
-  ...open(type, fallback, bounds),
+  ...clusterWide(type, fallback, bounds),
   readOnly: true,
 })
 export const perBroker = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
-  ...open(type, fallback, bounds),
+  ...clusterWide(type, fallback, bounds),
   isPerBroker: true,
 })
 export const perListener = (type: ConfigType, fallback: string | null): BrokerConfigEntry => ({
-  ...open(type, fallback),
+  ...clusterWide(type, fallback),
   isPerListener: true,
 })
 /**
@@ -65,7 +65,7 @@ export const perListener = (type: ConfigType, fallback: string | null): BrokerCo
 export function topicDefault(topicName: string, fallback?: null): BrokerConfigEntry {
   const definition = topicConfig(topicName)
   if (definition === undefined) throw new Error(`there is no topic configuration ${topicName}`)
-  return { ...open(definition.type, fallback === null ? null : definition.defaultValue), topicName }
+  return { ...clusterWide(definition.type, fallback === null ? null : definition.defaultValue), topicName }
 }
 export const hidden = (entry: BrokerConfigEntry): BrokerConfigEntry => ({ ...entry, isHidden: true })
 

@@ -7,7 +7,7 @@ import {
   hidden,
   longMax,
   topicDefault,
-  open as clusterWide,
+  clusterWide,
   perBroker,
   withoutEffect,
   type BrokerConfigs,

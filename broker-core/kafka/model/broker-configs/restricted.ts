@@ -2,7 +2,7 @@
 // `supported` values. Any other value is rejected with the message in `unsupported`.
 // Each property is defined by its type and its default, with a function that says how it can be changed at runtime: not at all
 // (`readOnly`), for the whole cluster (`clusterWide`), for one broker (`perBroker`) or for one listener (`perListener`).
-import { readOnly, open as clusterWide, perBroker, perListener, type BrokerConfigEntry, type BrokerConfigs } from './entry.ts'
+import { readOnly, clusterWide, perBroker, perListener, type BrokerConfigEntry, type BrokerConfigs } from './entry.ts'
 
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
@@ -22,7 +22,7 @@ const jwtValidators = qualifyClassNames('oauthbearer.BrokerJwtValidator')
 export const signatureValidators: readonly string[] = [...validatorCallbackHandlers, ...jwtValidators]
 
 /** Kafka's classes that request tokens from an identity provider. Only inter-broker authentication with tokens needs them. */
-export const tokenRequesters: readonly string[] = qualifyClassNames(
+export const tokenRequestingHandlers: readonly string[] = qualifyClassNames(
   'oauthbearer.OAuthBearerLoginCallbackHandler',
   'oauthbearer.secured.OAuthBearerLoginCallbackHandler',
 )
@@ -67,7 +67,7 @@ const securityPlugIns: BrokerConfigs = {
     ),
   ),
   'sasl.login.callback.handler.class': restrictJavaClass(readOnly('class', null), interBrokerAdvice, [
-    ...tokenRequesters,
+    ...tokenRequestingHandlers,
     ...qualifyClassNames('oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler'),
   ]),
   'sasl.login.class': restrictJavaClass(

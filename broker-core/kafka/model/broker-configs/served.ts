@@ -4,7 +4,7 @@
 // - `topicDefault`: the broker-wide default of the named topic config, whose type, default and limits it shares. With `null`, it has no
 //   default, because another property provides one, as `log.roll.hours` does for `log.roll.ms`.
 // - `hidden`: DescribeConfigs lists the property only where it has been set.
-import { anyCase, readOnly, hidden, longMax, topicDefault, open as dynamic, perBroker, type BrokerConfigs } from './entry.ts'
+import { anyCase, readOnly, hidden, longMax, topicDefault, clusterWide, perBroker, type BrokerConfigs } from './entry.ts'
 
 export const servedConfigs: BrokerConfigs = {
   // Identity, listeners, the controller quorum and directories.
@@ -64,8 +64,8 @@ export const servedConfigs: BrokerConfigs = {
   'log.retention.check.interval.ms': readOnly('long', '300000', { min: 1 }),
   'log.cleanup.policy': topicDefault('cleanup.policy'),
   'log.cleaner.enable': readOnly('boolean', 'true'),
-  'log.cleaner.backoff.ms': dynamic('long', '15000', { min: 0 }),
-  'log.cleaner.dedupe.buffer.size': dynamic('long', '134217728'),
+  'log.cleaner.backoff.ms': clusterWide('long', '15000', { min: 0 }),
+  'log.cleaner.dedupe.buffer.size': clusterWide('long', '134217728'),
   'log.cleaner.min.cleanable.ratio': topicDefault('min.cleanable.dirty.ratio'),
   'log.cleaner.delete.retention.ms': topicDefault('delete.retention.ms'),
   'log.cleaner.min.compaction.lag.ms': topicDefault('min.compaction.lag.ms'),
@@ -93,9 +93,9 @@ export const servedConfigs: BrokerConfigs = {
   'replica.socket.timeout.ms': readOnly('int', '30000'),
   'replica.high.watermark.checkpoint.interval.ms': readOnly('long', '5000'),
   'replica.selector.class': readOnly('string', null),
-  'leader.replication.throttled.rate': hidden(dynamic('long', longMax, { min: 0 })),
-  'follower.replication.throttled.rate': hidden(dynamic('long', longMax, { min: 0 })),
-  'replica.alter.log.dirs.io.max.bytes.per.second': hidden(dynamic('long', longMax, { min: 0 })),
+  'leader.replication.throttled.rate': hidden(clusterWide('long', longMax, { min: 0 })),
+  'follower.replication.throttled.rate': hidden(clusterWide('long', longMax, { min: 0 })),
+  'replica.alter.log.dirs.io.max.bytes.per.second': hidden(clusterWide('long', longMax, { min: 0 })),
   'fetch.max.bytes': readOnly('int', '57671680', { min: 1024 }),
   'max.incremental.fetch.session.cache.slots': readOnly('int', '1000', { min: 0 }),
   'max.request.partition.size.limit': readOnly('int', '2000', { min: 1 }),
@@ -109,19 +109,19 @@ export const servedConfigs: BrokerConfigs = {
   // Client connections.
   'socket.request.max.bytes': readOnly('int', '104857600', { min: 1 }),
   'connections.max.idle.ms': readOnly('long', '600000'),
-  'max.connections': dynamic('int', '2147483647', { min: 0 }),
-  'max.connections.per.ip': dynamic('int', '2147483647', { min: 0 }),
-  'max.connections.per.ip.overrides': dynamic('string', ''),
-  'max.connection.creation.rate': dynamic('int', '2147483647', { min: 0 }),
+  'max.connections': clusterWide('int', '2147483647', { min: 0 }),
+  'max.connections.per.ip': clusterWide('int', '2147483647', { min: 0 }),
+  'max.connections.per.ip.overrides': clusterWide('string', ''),
+  'max.connection.creation.rate': clusterWide('int', '2147483647', { min: 0 }),
 
   // Idempotent producers and transactions.
-  'producer.id.expiration.ms': dynamic('int', '86400000', { min: 1 }),
+  'producer.id.expiration.ms': clusterWide('int', '86400000', { min: 1 }),
   'producer.id.expiration.check.interval.ms': hidden(readOnly('int', '600000', { min: 1 })),
   'transaction.max.timeout.ms': readOnly('int', '900000', { min: 1 }),
   'transactional.id.expiration.ms': readOnly('int', '604800000', { min: 1 }),
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': readOnly('int', '10000', { min: 1 }),
   'transaction.remove.expired.transaction.cleanup.interval.ms': readOnly('int', '3600000', { min: 1 }),
-  'transaction.partition.verification.enable': dynamic('boolean', 'true'),
+  'transaction.partition.verification.enable': clusterWide('boolean', 'true'),
   'transaction.state.log.num.partitions': readOnly('int', '50', { min: 1 }),
   'transaction.state.log.replication.factor': readOnly('short', '3', { min: 1 }),
   'transaction.state.log.min.isr': readOnly('int', '2', { min: 1 }),
@@ -148,7 +148,7 @@ export const servedConfigs: BrokerConfigs = {
   'group.consumer.max.session.timeout.ms': readOnly('int', '60000', { min: 1 }),
   'group.consumer.min.heartbeat.interval.ms': readOnly('int', '5000', { min: 1 }),
   'group.consumer.max.heartbeat.interval.ms': readOnly('int', '15000', { min: 1 }),
-  'group.consumer.assignment.interval.ms': dynamic('int', '1000', { min: 0 }),
+  'group.consumer.assignment.interval.ms': clusterWide('int', '1000', { min: 0 }),
   'group.consumer.min.assignment.interval.ms': readOnly('int', '0', { min: 0 }),
   'group.consumer.max.assignment.interval.ms': readOnly('int', '15000', { min: 0 }),
   'group.consumer.max.size': readOnly('int', '2147483647', { min: 1 }),
@@ -161,7 +161,7 @@ export const servedConfigs: BrokerConfigs = {
 
   // Streams groups.
   'group.streams.acceptable.recovery.lag': hidden(readOnly('long', '10000', { min: 0 })),
-  'group.streams.assignment.interval.ms': dynamic('int', '1000', { min: 0 }),
+  'group.streams.assignment.interval.ms': clusterWide('int', '1000', { min: 0 }),
   'group.streams.heartbeat.interval.ms': readOnly('int', '5000', { min: 1 }),
   'group.streams.initial.rebalance.delay.ms': readOnly('int', '3000', { min: 0 }),
   'group.streams.max.assignment.interval.ms': readOnly('int', '15000', { min: 0 }),
@@ -179,7 +179,7 @@ export const servedConfigs: BrokerConfigs = {
   'group.streams.task.offset.interval.ms': hidden(readOnly('int', '60000', { min: 1 })),
 
   // Share groups.
-  'group.share.assignment.interval.ms': dynamic('int', '1000', { min: 0 }),
+  'group.share.assignment.interval.ms': clusterWide('int', '1000', { min: 0 }),
   'group.share.delivery.count.limit': readOnly('int', '5', { min: 2, max: 10 }),
   'group.share.heartbeat.interval.ms': readOnly('int', '5000', { min: 1 }),
   'group.share.max.assignment.interval.ms': readOnly('int', '15000', { min: 0 }),
@@ -206,8 +206,8 @@ export const servedConfigs: BrokerConfigs = {
   'share.coordinator.state.topic.replication.factor': readOnly('short', '3', { min: 1 }),
   'share.coordinator.state.topic.segment.bytes': readOnly('int', '104857600', { min: 1 }),
   'share.coordinator.write.timeout.ms': readOnly('int', '5000', { min: 1 }),
-  'errors.deadletterqueue.auto.create.topics.enable': dynamic('boolean', 'false'),
-  'errors.deadletterqueue.topic.name.prefix': dynamic('string', 'dlq.'),
+  'errors.deadletterqueue.auto.create.topics.enable': clusterWide('boolean', 'false'),
+  'errors.deadletterqueue.topic.name.prefix': clusterWide('string', 'dlq.'),
 
   // Quotas.
   'alter.log.dirs.replication.quota.window.num': readOnly('int', '11', { min: 1 }),

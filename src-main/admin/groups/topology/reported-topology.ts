@@ -1,16 +1,16 @@
 // Converts what the coordinator of a streams group (KIP-1071) reports into the topology view. The response has two parts: `topology` lists
 // the topics of each subtopology, and the optional `topologyDescription` adds the processor nodes, as in `Topology#describe()`.
 // For classic groups, the same view has to be inferred from traffic, which is why it has the flags `isInferred` and `isGuess`.
-import type { StreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
+import type { DescribedStreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
 import { topologyNodeType } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
 import type { Processor, StreamsTask, StreamsTopology, Subtopology } from '../../../contract/views/topology.ts'
 import { findStoreName } from './inferred-topology.ts'
 
-type ReportedSubtopology = NonNullable<NonNullable<StreamsGroup['topology']>['subtopologies']>[number]
-type Member = StreamsGroup['members'][number]
+type ReportedSubtopology = NonNullable<NonNullable<DescribedStreamsGroup['topology']>['subtopologies']>[number]
+type Member = DescribedStreamsGroup['members'][number]
 
 /** Combines the topology that a streams group's coordinator holds with the application's description of its processors. */
-export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology, 'topics'> {
+export function readReportedTopology(group: DescribedStreamsGroup): Omit<StreamsTopology, 'topics'> {
   const reportedSubtopologies = group.topology?.subtopologies ?? []
   const repartitionTopics = new Set(reportedSubtopologies.flatMap(it => it.repartitionSourceTopics.map(topic => topic.name)))
   // A global store is restored from its source topic, which therefore serves as its changelog.
@@ -29,7 +29,7 @@ export function readReportedTopology(group: StreamsGroup): Omit<StreamsTopology,
 
 /** Merges the two parts of the response for one subtopology: `reported` has its topics, and the description has its processor `nodes`. */
 function readSubtopology(
-  { groupId, topologyDescription }: StreamsGroup,
+  { groupId, topologyDescription }: DescribedStreamsGroup,
   reported: ReportedSubtopology,
   repartitionTopics: ReadonlySet<string>,
   globalStoreNames: readonly string[],

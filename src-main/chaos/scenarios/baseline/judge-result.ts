@@ -6,6 +6,7 @@
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { type ExpectationOf, formatFullList } from '../scenario.ts'
 import {
+  type Disruption,
   type Evidence,
   failed,
   inconclusive,
@@ -33,8 +34,8 @@ interface Comparison {
   readonly part: ExpectedPart
   /**
    * The entries in which the run differs from it:
-   * - `missing`: they are absent, or their numbers are too low.
-   * - `duplicated`: they are repeated, or their numbers are too high.
+   * - `missing`: they are absent, or a total in them is lower than in the baseline.
+   * - `duplicated`: they are repeated, or a total in them is higher than in the baseline.
    * - `unclear`: they have other values, and either a duplicate or a loss may be the cause.
    * - `unexpected`: they are new.
    */
@@ -121,8 +122,8 @@ function judgeTotalsOrEvents(
   if (totalsVerdict !== undefined) return totalsVerdict
 
   // From here on, the totals are acceptable. If earlier records are missing, as in 1, 3, that is fine for totals, but a loss of events.
-  // A missing record that a new one has replaced is not counted, because a total that adds its inputs in another order has other
-  // intermediate values.
+  // Adding the same inputs in another order changes the intermediate totals: 1, 3, 6 becomes 2, 3, 6. That shows as one missing and one
+  // unexpected record, so only the excess of missing records is a loss.
   const lostEventCount = missingEvents.length - unexpectedEvents.length
   if (lostEventCount > 0)
     return dependsOnInterpretation(
@@ -173,8 +174,9 @@ function judgeUnclear(entries: Entries, part: ExpectedPart, isExactlyOnce: boole
   return provisional(verdict, entries.length)
 }
 
-/** Each disruption of a run is either a fault, which is in its field `planned`, or a poison record. */
-const countPoisonRecords = ({ disruptions }: Evidence): number => disruptions.filter(it => it.planned === undefined).length
+const isPoisonRecord = (disruption: Disruption): boolean => disruption.planned === undefined
+
+const countPoisonRecords = ({ disruptions }: Evidence): number => disruptions.filter(isPoisonRecord).length
 
 /** An entry that was repeated several times counts once. */
 function keepDistinct(entries: Entries, fields: readonly string[]): Entries {

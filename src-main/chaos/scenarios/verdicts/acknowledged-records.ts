@@ -1,7 +1,7 @@
 // Checks whether the records that brokers have acknowledged during a chaos scenario are still in the logs.
 // Example: a leader acknowledges a record at offset 7 and then crashes. If the new leader's log ends at 5, or has another record at 7, the
 // record is lost. An *attempt* is one record of a Produce request, as the brokers have observed it.
-import { type ClientEvent, partitionKey, type LoggedRecord, type TopicLog, hasSucceeded } from './run-evidence.ts'
+import { type ClientEvent, hashedPartitionKey, type LoggedRecord, type TopicLog, hasSucceeded } from './run-evidence.ts'
 import type { Evidence } from './verdict.ts'
 
 export interface AcknowledgedRecord {
@@ -19,15 +19,15 @@ export interface AcknowledgedRecord {
  * are left out.
  */
 export function listAcknowledgedRecords(attempts: readonly ClientEvent[], { logs, endMs }: Evidence): AcknowledgedRecord[] {
-  const logsByPartition = new Map(logs.map(log => [partitionKey(log), log]))
+  const logsByPartition = new Map(logs.map(log => [hashedPartitionKey(log), log]))
   const recordsByLog = new Map(logs.map(log => [log, new Map(log.records.map(it => [it.offset, it]))]))
-  const toPosition = (attempt: ClientEvent) => `${partitionKey(attempt)} ${attempt.offset}`
+  const toPosition = (attempt: ClientEvent) => `${hashedPartitionKey(attempt)} ${attempt.offset}`
   const successfulAttempts = attempts.filter(hasSucceeded)
   const lastAttemptsByPosition = new Map(successfulAttempts.map(it => [toPosition(it), it]))
   return successfulAttempts
     .filter(it => it.offset >= 0 && it.answeredMs <= endMs)
     .map(attempt => {
-      const log = logsByPartition.get(partitionKey(attempt))
+      const log = logsByPartition.get(hashedPartitionKey(attempt))
       const storedRecord = log && recordsByLog.get(log)?.get(attempt.offset)
       // After a loss, the application may produce a new record with the same content, which may get the same offset. The checksum
       // cannot reveal that loss, but the timestamp can: a new record has a new timestamp, whereas a client's retry keeps the old one.

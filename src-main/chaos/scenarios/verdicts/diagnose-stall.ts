@@ -12,7 +12,7 @@ import {
   hasSucceeded,
   isFromApplication,
   isTransactional,
-  partitionKey,
+  hashedPartitionKey,
 } from './run-evidence.ts'
 import { type Disruption, type Evidence, lastFaultEndMs } from './verdict.ts'
 
@@ -32,7 +32,7 @@ export function findLastingRejection(evidence: Evidence): LikelyBug | undefined 
   const faultsEndMs = lastFaultEndMs(evidence)
   const answeredRequests = [...produced, ...commitRequests].filter(it => isFromApplication(it) && it.code !== unanswered)
   // Later entries overwrite earlier ones, which leaves the last request of each kind for each partition.
-  const lastRequests = new Map(answeredRequests.map(it => [`${it.kind} ${partitionKey(it)}`, it]))
+  const lastRequests = new Map(answeredRequests.map(it => [`${it.kind} ${hashedPartitionKey(it)}`, it]))
   const rejectedRequest = [...lastRequests.values()].find(it => !hasSucceeded(it) && it.atMs > faultsEndMs)
   if (rejectedRequest === undefined) return undefined
   const error = errorName(rejectedRequest.code)

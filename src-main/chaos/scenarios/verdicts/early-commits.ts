@@ -4,7 +4,7 @@
 // The history stores the names of topics and groups as hashes.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
-import { type ClientEvent, partitionKey, type LocatedRecord } from './run-evidence.ts'
+import { type ClientEvent, hashedPartitionKey, type LocatedRecord } from './run-evidence.ts'
 import type { LinkedInput } from './link-records.ts'
 import type { Evidence } from './verdict.ts'
 
@@ -59,10 +59,10 @@ interface CommittedInput {
 
 /** Pairs each input with the first commit beyond its offset. Inputs that were never committed are left out. */
 function pairWithCommits(inputs: readonly LinkedInput[], commits: readonly ClientEvent[]): CommittedInput[] {
-  const commitsByPartition = groupedBy(commits, partitionKey)
+  const commitsByPartition = groupedBy(commits, hashedPartitionKey)
   const pairs: CommittedInput[] = []
   for (const [log, partitionInputs] of groupedBy(inputs, it => it.log)) {
-    const partitionCommits = commitsByPartition.get(partitionKey(log)) ?? []
+    const partitionCommits = commitsByPartition.get(hashedPartitionKey(log)) ?? []
     let commitIndex = 0
     for (const input of partitionInputs.toSorted((a, b) => a.record.offset - b.record.offset)) {
       // Skips the commits that do not cover this input. They cannot cover a later input either.

@@ -12,7 +12,7 @@ import { durationText } from '../../../shared/text/amounts.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { ExpectationOf } from '../scenario.ts'
 import { explainLag } from './explain.ts'
-import { type ClientEvent, partitionKey, isTransactional, hasSucceeded } from './run-evidence.ts'
+import { type ClientEvent, hashedPartitionKey, isTransactional, hasSucceeded } from './run-evidence.ts'
 import {
   type Evidence,
   firstFaultMs,
@@ -80,7 +80,7 @@ function findCommitDelay(group: string, { history, isApplicationGone }: Evidence
 
 /** The median time between two commits of a partition. */
 function findCommitInterval(commits: readonly ClientEvent[]): number {
-  const intervalsMs = [...groupedBy(commits, partitionKey).values()].flatMap(partitionCommits =>
+  const intervalsMs = [...groupedBy(commits, hashedPartitionKey).values()].flatMap(partitionCommits =>
     partitionCommits.slice(1).map((commit, index) => commit.atMs - (partitionCommits[index]?.atMs ?? 0)),
   )
   return intervalsMs.toSorted((a, b) => a - b)[Math.floor(intervalsMs.length / 2)] ?? slowCommitMs
@@ -145,9 +145,9 @@ export function judgeWritable(
 ): ScenarioVerdict {
   // With acks=0, a record is never acknowledged.
   const attempts = evidence.history.produced.filter(it => it.acks !== 0)
-  const byPartition = groupedBy(attempts, partitionKey)
+  const byPartition = groupedBy(attempts, hashedPartitionKey)
   const pauses = evidence.logs.flatMap(log => {
-    const partitionAttempts = byPartition.get(partitionKey(log))
+    const partitionAttempts = byPartition.get(hashedPartitionKey(log))
     if (partitionAttempts === undefined) return []
     return [{ name: partitionName(log.topic, log.partition), ...findLongestPause(partitionAttempts, evidence) }]
   })

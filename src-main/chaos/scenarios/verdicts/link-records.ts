@@ -9,7 +9,7 @@ import type { ScenarioLink } from '../link-field.ts'
 import {
   type ClientEvent,
   type RequestHistory,
-  partitionKey,
+  hashedPartitionKey,
   type TopicLog,
   type LocatedRecord,
   listLoggedRecords,
@@ -72,9 +72,9 @@ export function linkRecords({ from, to, link, inputLogs, outputLogs, history, is
  * attempts with that content succeed. The first two records are then originals, and the third is a copy. At least one record is kept.
  */
 function withoutCopies(records: readonly LocatedRecord[], { produced }: RequestHistory): LocatedRecord[] {
-  const attemptsByContent = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
+  const attemptsByContent = groupedBy(produced, it => `${hashedPartitionKey(it)} ${it.checksum}`)
   const logs = new Set(records.map(it => it.log))
-  const partitionKeys = new Map([...logs].map(log => [log, partitionKey(log)]))
+  const partitionKeys = new Map([...logs].map(log => [log, hashedPartitionKey(log)]))
   const recordsByContent = groupedBy(records, ({ log, record }) => `${partitionKeys.get(log)} ${record.checksum}`)
   const copies = [...recordsByContent].flatMap(([content, equalRecords]) => {
     const attempts = attemptsByContent.get(content)

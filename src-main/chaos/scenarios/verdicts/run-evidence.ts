@@ -38,7 +38,7 @@ export const listLoggedRecords = (logs: readonly TopicLog[], state: LoggedRecord
 
 /** Returns the record that the log now has at the offset which a produce attempt was given. */
 export const findStoredRecord = (attempt: ClientEvent, logs: readonly TopicLog[]): LoggedRecord | undefined =>
-  logs.find(it => partitionKey(it) === partitionKey(attempt))?.records.find(it => it.offset === attempt.offset)
+  logs.find(it => hashedPartitionKey(it) === hashedPartitionKey(attempt))?.records.find(it => it.offset === attempt.offset)
 
 /** One offset for each partition, by a name such as `orders-0`. */
 export type Offsets = ReadonlyMap<string, number>
@@ -68,8 +68,13 @@ export interface RequestHistory {
 }
 
 /** Returns the same key for a partition, whether its topic is given by name or by hash. */
-export const partitionKey = ({ topic, partition }: { readonly topic: number | string; readonly partition: number }): string =>
-  `${typeof topic === 'string' ? nameHash(topic) : topic} ${partition}`
+export const hashedPartitionKey = ({
+  topic,
+  partition,
+}: {
+  readonly topic: number | string
+  readonly partition: number
+}): string => `${typeof topic === 'string' ? nameHash(topic) : topic} ${partition}`
 
 /** False for a request of Brokerbench itself, such as one that produces the scenario's input. */
 export const isFromApplication = ({ isApplication }: JournalEntry): boolean => isApplication === 1
@@ -139,8 +144,8 @@ function findEffectiveCommits(requests: readonly ClientEvent[], startOffsets: Re
   const successfulCommits = requests.filter(it => hasSucceeded(it) && isCommitted(it)).map(moveToTransactionEnd)
   const effectiveCommits: ClientEvent[] = []
   for (const commit of successfulCommits.toSorted((a, b) => a.order - b.order)) {
-    const groupPartition = `${commit.group} ${partitionKey(commit)}`
-    const previousOffset = highestCommits.get(groupPartition) ?? startOffsets.get(partitionKey(commit)) ?? 0
+    const groupPartition = `${commit.group} ${hashedPartitionKey(commit)}`
+    const previousOffset = highestCommits.get(groupPartition) ?? startOffsets.get(hashedPartitionKey(commit)) ?? 0
     if (commit.offset <= previousOffset) continue
     highestCommits.set(groupPartition, commit.offset)
     effectiveCommits.push({ ...commit, count: commit.offset - previousOffset })

@@ -5,7 +5,7 @@ import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
 import type { ObservedResult } from '../baseline/run-result.ts'
 import type { PlannedFault } from '../scenario.ts'
-import { type LocatedRecord, type Offsets, type RequestHistory, type TopicLog, partitionKey } from './run-evidence.ts'
+import { type LocatedRecord, type Offsets, type RequestHistory, type TopicLog, hashedPartitionKey } from './run-evidence.ts'
 
 export interface ScenarioLag {
   readonly atMs: number
@@ -91,8 +91,8 @@ export const provisional = (verdict: ScenarioVerdict, pendingCount = 1): Scenari
 
 /** Keeps the inputs whose offsets were committed. Such a record is not delivered again. If its output is missing, the loss is proven. */
 export function keepCommitted<Input extends LocatedRecord>(inputs: readonly Input[], { commits }: RequestHistory): Input[] {
-  const committedOffsets = new Map(commits.map(it => [partitionKey(it), it.offset]))
-  return inputs.filter(({ log, record }) => record.offset < (committedOffsets.get(partitionKey(log)) ?? 0))
+  const committedOffsets = new Map(commits.map(it => [hashedPartitionKey(it), it.offset]))
+  return inputs.filter(({ log, record }) => record.offset < (committedOffsets.get(hashedPartitionKey(log)) ?? 0))
 }
 
 /** Identifies a record by partition and offset, since a report must not reveal its content. */

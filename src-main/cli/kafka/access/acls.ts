@@ -13,25 +13,25 @@ import {
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { patternOf, parsePrincipal, selectResources, buildAcls, resourcePatternText, aclText } from './acl-choice.ts'
 import { confirmations } from '../../shell/input-lines.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { UsageFailure, expectDone } from '../../shell/failure.ts'
-import { flag, optionalText, text, texts } from '../../shell/options.ts'
+import { flag, optionalText, text, repeatableOption } from '../../shell/options.ts'
 
 const options = {
   list: flag('list the ACLs'),
   add: flag('add ACLs'),
   remove: flag('remove ACLs, after confirmation'),
-  topic: texts('TOPIC', 'ACLs for a topic; * stands for all'),
-  group: texts('GROUP', 'ACLs for a group'),
-  'transactional-id': texts('ID', 'ACLs for a transactional id'),
-  'delegation-token': texts('ID', 'ACLs for a delegation token'),
-  'user-principal': texts('User:NAME', 'ACLs for the tokens of a user'),
+  topic: repeatableOption('TOPIC', 'ACLs for a topic; * stands for all'),
+  group: repeatableOption('GROUP', 'ACLs for a group'),
+  'transactional-id': repeatableOption('ID', 'ACLs for a transactional id'),
+  'delegation-token': repeatableOption('ID', 'ACLs for a delegation token'),
+  'user-principal': repeatableOption('User:NAME', 'ACLs for the tokens of a user'),
   cluster: flag('ACLs for the cluster'),
-  'allow-principal': texts('User:NAME', 'the principal to allow'),
-  'deny-principal': texts('User:NAME', 'the principal to deny'),
-  'allow-host': texts('ADDRESS', 'the host to allow (default: all hosts)'),
-  'deny-host': texts('ADDRESS', 'the host to deny (default: all hosts)'),
-  operation: texts('OPERATION', 'Read, Write, Create, Describe, … (default: All)'),
+  'allow-principal': repeatableOption('User:NAME', 'the principal to allow'),
+  'deny-principal': repeatableOption('User:NAME', 'the principal to deny'),
+  'allow-host': repeatableOption('ADDRESS', 'the host to allow (default: all hosts)'),
+  'deny-host': repeatableOption('ADDRESS', 'the host to deny (default: all hosts)'),
+  operation: repeatableOption('OPERATION', 'Read, Write, Create, Describe, … (default: All)'),
   producer: flag('what a producer needs: Write, Describe and Create on the topics, Write and Describe on the transactional id'),
   idempotent: flag('with --producer: also what an idempotent producer needs before Kafka 2.8'),
   consumer: flag('what a consumer needs: Read and Describe on the topics, Read on the group'),
@@ -46,7 +46,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const aclsCommand = command({
+export const aclsCommand = defineCommand({
   summary: 'Lists, adds and removes ACLs.',
   options,
   examples: ['--add --allow-principal User:bob --operation Read --topic orders'],

@@ -6,20 +6,20 @@ import { expireDelegationToken } from '../../../../broker-core/kafka/protocol/me
 import { describeDelegationToken } from '../../../../broker-core/kafka/protocol/messages/41-describe-delegation-token.ts'
 import { parsePrincipal } from './acl-choice.ts'
 import { ownerFields } from '../../../admin/access/delegation-tokens.ts'
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 
 const options = {
   create: flag('create a token'),
   renew: flag('extend the lifetime of a token'),
   expire: flag('expire a token early'),
   describe: flag('list tokens'),
-  'owner-principal': texts(
+  'owner-principal': repeatableOption(
     'User:NAME',
     'with --create: the owner of the token; with --describe: the owners whose tokens to list',
   ),
-  'renewer-principal': texts('User:NAME', 'with --create: who else may renew it'),
+  'renewer-principal': repeatableOption('User:NAME', 'with --create: who else may renew it'),
   'max-life-time-period': integer('MS', "with --create: the maximum lifetime; -1 uses the brokers' limit"),
   'renew-time-period': integer('MS', "with --renew: the renewal period; -1 uses the brokers' default"),
   'expiry-time-period': integer('MS', 'with --expire: the time until it expires; -1 expires it immediately'),
@@ -36,7 +36,7 @@ const actions = {
   describe: { needs: [], run: describe },
 } as const satisfies Record<string, { needs: readonly (keyof typeof options)[]; run(context: Context): Promise<void> }>
 
-export const delegationTokens = command({
+export const delegationTokens = defineCommand({
   summary: 'Creates, renews, expires and lists delegation tokens. Requires an authenticated user.',
   options,
   examples: ['--command-config client.properties --describe'],

@@ -1,12 +1,12 @@
 import { oldestRequestVersion } from '../../../../broker-core/kafka/protocol/api.ts'
 import { describeCluster, describeFeatures } from '../../../../broker-core/client/admin/cluster.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 
 const apisByKey = new Map(knownApis.map(api => [api.key, api]))
 
 /** The equivalent of kafka-broker-api-versions.sh, with the same text output. */
-export const brokerApiVersions = command({
+export const brokerApiVersions = defineCommand({
   summary: 'Shows the APIs and versions that each broker supports.',
   options: {},
   // The only example in the help has no arguments of its own.

@@ -2,8 +2,8 @@
 import { describeCluster, unregisterBroker, unregisterController } from '../../../../broker-core/client/admin/cluster.ts'
 import { describeClusterId, createInMemoryClusterPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ConnectionChoice } from '../../connection/connect.ts'
-import { command, runAction, type CommandContext } from '../../shell/command.ts'
-import { row, widthOf } from '../../shell/columns.ts'
+import { defineCommand, runAction, type CommandContext } from '../../shell/command.ts'
+import { formatRow, widthOf } from '../../shell/columns.ts'
 import { UsageFailure, expectDone } from '../../shell/failure.ts'
 import { withAlias, flag, text, integer } from '../../shell/options.ts'
 import { brokerApiVersions } from './broker-api-versions.ts'
@@ -17,7 +17,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const cluster = command({
+export const cluster = defineCommand({
   summary: 'Shows the cluster id and the broker addresses, and unregisters brokers and controllers.',
   options,
   actions: {
@@ -88,7 +88,9 @@ async function listEndpoints(context: Context): Promise<void> {
     it.isFenced ? 'fenced' : 'unfenced',
     'broker',
   ])
-  await io.write([['ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE'], ...rows].map(cells => row(cells, widths)).join(''))
+  await io.write(
+    [['ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE'], ...rows].map(cells => formatRow(cells, widths)).join(''),
+  )
 }
 
 async function unregister(context: Context, role: string, request: typeof unregisterController): Promise<void> {

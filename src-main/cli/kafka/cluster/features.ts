@@ -10,12 +10,12 @@ import {
 } from '../../../../broker-core/broker/controller/feature-levels.ts'
 import { metadataVersionNamed, metadataVersions } from '../../../../broker-core/broker/controller/metadata-version.ts'
 import { updateFeatures } from '../../../../broker-core/kafka/protocol/messages/57-update-features.ts'
-import { command, runAction, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, runAction, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 
 const options = {
-  feature: texts('NAME=LEVEL', 'a feature with its new level; with disable only its name'),
+  feature: repeatableOption('NAME=LEVEL', 'a feature with its new level; with disable only its name'),
   'release-version': text('VERSION', 'use the feature levels of this Kafka release, such as 4.1'),
   metadata: text('VERSION', 'the level of metadata.version, by its name'),
   unsafe: flag('with downgrade and disable: allow the loss of metadata'),
@@ -28,7 +28,7 @@ type Context = CommandContext<typeof options>
 /** Kafka's codes for the direction of a change. */
 const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
 
-export const features = command({
+export const features = defineCommand({
   summary: 'Shows, raises and lowers the features that a cluster uses.',
   options,
   actions: {

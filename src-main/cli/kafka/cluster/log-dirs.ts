@@ -1,9 +1,9 @@
 import { describeLogDirectories, type DescribedLogDir } from '../../../../broker-core/client/admin/log-directories.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 
-export const logDirs = command({
+export const logDirs = defineCommand({
   summary: 'Shows the log directories of brokers, with the size of each replica in them.',
   options: {
     describe: flag('describe the log directories'),

@@ -8,7 +8,7 @@ import { addRaftVoter } from '../../../../broker-core/kafka/protocol/messages/80
 import { removeRaftVoter } from '../../../../broker-core/kafka/protocol/messages/81-remove-raft-voter.ts'
 import { parseMetaProperties } from '../../../../broker-core/broker/storage/directory/meta-properties.ts'
 import { decodeText } from '../../../shared/text/decode-text.ts'
-import { command, runAction, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, runAction, type CommandContext } from '../../shell/command.ts'
 import { tabbedTable } from '../../shell/columns.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { readServerConfig } from '../server/storage-info.ts'
@@ -26,7 +26,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const metadataQuorum = command({
+export const metadataQuorum = defineCommand({
   summary: 'Shows the metadata quorum, and changes its voters.',
   options,
   actions: {

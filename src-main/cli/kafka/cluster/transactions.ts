@@ -10,7 +10,7 @@ import {
 } from '../../../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { command, runAction, withAllTopics, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, runAction, withAllTopics, type CommandContext } from '../../shell/command.ts'
 import { tabbedTable } from '../../shell/columns.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { listClusterPartitions } from '../topics/get-offsets.ts'
@@ -37,7 +37,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const transactions = command({
+export const transactions = defineCommand({
   summary: 'Lists and describes transactions, and aborts hanging ones.',
   options,
   actions: {

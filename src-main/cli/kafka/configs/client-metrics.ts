@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { clientMetricsNames } from './configs-resources.ts'
 import { UsageFailure, expectDone } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
@@ -26,7 +26,7 @@ const actions = { list, describe, alter, delete: remove }
 /** The config that each option sets. */
 const configNames = { interval: 'interval.ms', match: 'match', metrics: 'metrics' } as const
 
-export const clientMetrics = command({
+export const clientMetrics = defineCommand({
   summary: 'Configures which metrics clients send to the brokers.',
   options,
   examples: ['--alter --name slow --metrics org.apache.kafka.producer --interval 60000'],

@@ -1,19 +1,19 @@
 // The counterpart of `kafka-configs.sh`. An *entity* is the owner of settings, such as a topic or a user. Users, clients and IP addresses
 // have quotas, for which Kafka has separate APIs. `given` holds the parsed options.
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { parseConfigPairs, parseEntities, type Entity } from './config-entities.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { flag, text, texts } from '../../shell/options.ts'
+import { flag, text, repeatableOption } from '../../shell/options.ts'
 import { commandProperties } from '../../shell/properties.ts'
 
 const options = {
   describe: flag('show settings'),
   alter: flag('change settings'),
-  'entity-type': texts(
+  'entity-type': repeatableOption(
     'TYPE',
     'topics, brokers, broker-loggers, users, clients, ips, groups or client-metrics; users and clients can be combined',
   ),
-  'entity-name': texts('NAME', 'a topic name, a broker id, … (default: all entities of the type)'),
+  'entity-name': repeatableOption('NAME', 'a topic name, a broker id, … (default: all entities of the type)'),
   'entity-default': flag('the default of all brokers, users, clients or addresses'),
   topic: text('TOPIC', 'short for --entity-type topics --entity-name TOPIC; the following options work alike'),
   broker: text('ID', ''),
@@ -40,7 +40,7 @@ export interface ConfigAlterations {
   readonly remove: readonly string[]
 }
 
-export const configs = command({
+export const configs = defineCommand({
   summary: 'Shows and changes settings of topics, brokers, groups and client metrics, quotas, and SCRAM passwords.',
   options,
   examples: ['--alter --topic orders --add-config retention.ms=86400000'],

@@ -1,10 +1,10 @@
 // The counterpart of `kafka-consumer-groups.sh`, with the same options and output. `given` holds the options from the command line.
 import { deleteGroups, type GroupType, type ListedGroup, listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { row, widthOf, capitalized } from '../../shell/columns.ts'
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { formatRow, widthOf, capitalized } from '../../shell/columns.ts'
+import { defineCommand, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, permissionNotes } from '../../shell/failure.ts'
-import { flag, optionalText, text, texts, integer } from '../../shell/options.ts'
+import { flag, optionalText, text, repeatableOption, integer } from '../../shell/options.ts'
 import { resetOptions } from './reset-target.ts'
 
 const options = {
@@ -14,7 +14,7 @@ const options = {
   'delete-offsets': flag('delete the committed offsets of topics'),
   delete: flag('delete groups without members'),
   'validate-regex': text('PATTERN', 'check a pattern of topic names for consumers'),
-  group: texts('GROUP', 'the group; may be given several times'),
+  group: repeatableOption('GROUP', 'the group; may be given several times'),
   'all-groups': flag('all groups'),
   offsets: flag('with --describe: offsets and lag (default)'),
   members: flag('with --describe: the members'),
@@ -24,7 +24,7 @@ const options = {
   ),
   type: optionalText('TYPE,…', "with --list: show each group's type, or only groups of these types"),
   verbose: flag('with --describe: more columns'),
-  topic: texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: a topic, or some of its partitions'),
+  topic: repeatableOption('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: a topic, or some of its partitions'),
   'all-topics': flag('all topics for which the group has committed offsets'),
   ...resetOptions,
   timeout: integer('MS', 'accepted for compatibility, and ignored'),
@@ -41,7 +41,7 @@ const actions = {
   'validate-regex': validateRegex,
 }
 
-export const consumerGroups = command({
+export const consumerGroups = defineCommand({
   summary: 'Lists and describes consumer groups, and resets or deletes their offsets.',
   options,
   examples: ['--describe --group billing'],
@@ -111,8 +111,10 @@ async function printGroupList(context: GroupsContext): Promise<void> {
   ]
   if (columns.length === 0) return io.write(matchingGroups.map(it => `${it.groupId}\n`).join(''))
   const widths = [widthOf(matchingGroups.map(it => it.groupId)) + 10, 20, 20]
-  const head = row(['GROUP', ...columns.map(it => it.name)], widths)
-  await io.write(head + matchingGroups.map(it => row([it.groupId, ...columns.map(column => column.cell(it))], widths)).join(''))
+  const head = formatRow(['GROUP', ...columns.map(it => it.name)], widths)
+  await io.write(
+    head + matchingGroups.map(it => formatRow([it.groupId, ...columns.map(column => column.cell(it))], widths)).join(''),
+  )
 }
 
 /** Parses a comma-separated list such as `Stable,Empty` into lower-case words. Returns undefined for no list, which selects everything. */

@@ -1,15 +1,15 @@
 // The parts that the commands `share-groups` and `streams-groups` share: their options, listing and deleting groups, and text tables.
 import { deleteGroups, type GroupType, listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { row as formatRow, widthOf } from '../../shell/columns.ts'
+import { formatRow, widthOf } from '../../shell/columns.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure, permissionNotes } from '../../shell/failure.ts'
-import { flag, optionalText, texts, integer } from '../../shell/options.ts'
+import { flag, optionalText, repeatableOption, integer } from '../../shell/options.ts'
 
 export const groupOptions = {
   list: flag('list the groups'),
   describe: flag('show offsets and lag, members, or the state of groups'),
-  group: texts('GROUP', 'the group; may be given several times'),
+  group: repeatableOption('GROUP', 'the group; may be given several times'),
   'all-groups': flag('all groups'),
   offsets: flag('with --describe: offsets and lag (default)'),
   members: flag('with --describe: the members'),

@@ -1,6 +1,6 @@
 // `consumer-groups --describe`, which prints one of three tables for each group: its offsets, its members or its state. The columns and
 // their widths are those of Kafka's tool. `given` has the values of the options.
-import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
+import type { GroupDetails } from '../../../../broker-core/client/admin/describe-group.ts'
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -45,9 +45,9 @@ function parseView({ offsets, members, state }: GroupsContext['given']): View {
   return hasStateOption ? 'state' : 'offsets'
 }
 
-const withoutOffsets = (group: GroupDescription | FailedGroup) => ('error' in group ? group : { group, offsets: [] })
+const withoutOffsets = (group: GroupDetails | FailedGroup) => ('error' in group ? group : { group, offsets: [] })
 
-function printStateNotice({ groupId, state }: GroupDescription, { io }: GroupsContext): void {
+function printStateNotice({ groupId, state }: GroupDetails, { io }: GroupsContext): void {
   if (state === 'Empty') io.printError(`Consumer group '${groupId}' has no active members.`)
   else if (state === 'Dead') io.printError(`Error: Consumer group '${groupId}' does not exist.`)
   else io.printError(`Warning: Consumer group '${groupId}' is rebalancing.`)
@@ -55,7 +55,7 @@ function printStateNotice({ groupId, state }: GroupDescription, { io }: GroupsCo
 
 function formatView(
   view: View,
-  { group, offsets }: { readonly group: GroupDescription; readonly offsets: readonly GroupOffset[] },
+  { group, offsets }: { readonly group: GroupDetails; readonly offsets: readonly GroupOffset[] },
   client: KafkaClient,
   isVerbose: boolean,
 ): string {
@@ -66,7 +66,7 @@ function formatView(
 
 const formatCell = (value: string | number | null): string => (value === null || value === '' ? missingCell : String(value))
 
-function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: readonly GroupOffset[], isVerbose: boolean): string {
+function formatOffsetsTable({ groupId, members }: GroupDetails, offsets: readonly GroupOffset[], isVerbose: boolean): string {
   const partitionColumns: readonly TextColumn[] = [
     { title: 'TOPIC', width: widthOf(offsets.map(it => it.topic)) },
     { title: 'PARTITION', width: 10 },
@@ -105,7 +105,7 @@ function formatOffsetsTable({ groupId, members }: GroupDescription, offsets: rea
   return table(columns, [...partitionRows, ...idleMemberRows], isVerbose)
 }
 
-export function formatMembersTable({ groupId, members, type, assignmentEpoch }: GroupDescription, isVerbose: boolean): string {
+export function formatMembersTable({ groupId, members, type, assignmentEpoch }: GroupDetails, isVerbose: boolean): string {
   const columns: readonly TextColumn[] = [
     { title: 'GROUP', width: widthOf([groupId]) },
     { title: 'CONSUMER-ID', width: widthOf(members.map(it => it.memberId)) },
@@ -140,7 +140,7 @@ function formatAssignment(assignment: readonly TopicPartition[] | null): string 
     : topics.map(([topic, partitions]) => `${topic}:${partitions.map(it => it.partition).join(',')}`).join(';')
 }
 
-function formatStateTable(group: GroupDescription, client: KafkaClient, isVerbose: boolean): string {
+function formatStateTable(group: GroupDetails, client: KafkaClient, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = node === undefined ? missingCell : `${node.host}:${node.port}  (${node.nodeId})`
   const formatEpoch = (value: number) => (value < 0 ? missingCell : value)

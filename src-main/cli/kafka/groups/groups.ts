@@ -1,6 +1,6 @@
 import { type ListedGroup, listGroups } from '../../../../broker-core/client/admin/groups.ts'
-import { row, widthOf, capitalized } from '../../shell/columns.ts'
-import { command } from '../../shell/command.ts'
+import { formatRow, widthOf, capitalized } from '../../shell/columns.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 
@@ -13,7 +13,7 @@ const isConsumerGroup = ({ type, protocolType }: ListedGroup): boolean =>
   type === 'consumer' || (type === 'classic' && ['', 'consumer'].includes(protocolType))
 
 /** The equivalent of `kafka-groups.sh`. */
-export const groups = command({
+export const groups = defineCommand({
   summary: 'Lists groups of all types.',
   options: {
     list: flag('list the groups'),
@@ -45,6 +45,6 @@ export const groups = command({
     const groupIds = found.map(it => it.groupId)
     const widths = [widthOf(groupIds, columnWidth), columnWidth, columnWidth]
     const rows = found.map(it => [it.groupId, capitalized(it.type), it.protocolType])
-    await io.write([['GROUP', 'TYPE', 'PROTOCOL'], ...rows].map(cells => row(cells, widths)).join(''))
+    await io.write([['GROUP', 'TYPE', 'PROTOCOL'], ...rows].map(cells => formatRow(cells, widths)).join(''))
   },
 })

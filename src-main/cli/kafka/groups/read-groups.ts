@@ -4,7 +4,7 @@ import {
   type DescribedGroupMember,
   describeGroup,
   describeListedGroups,
-  type GroupDescription,
+  type GroupDetails,
 } from '../../../../broker-core/client/admin/describe-group.ts'
 import type { CommittedOffset } from '../../../../broker-core/client/admin/group-offsets.ts'
 import type { ListedGroup } from '../../../../broker-core/client/admin/groups.ts'
@@ -26,7 +26,7 @@ export interface GroupOffset extends TopicPartition {
 }
 
 interface GroupWithOffsets {
-  readonly group: GroupDescription
+  readonly group: GroupDetails
   /** Partitions with a member first, in the order of the members, then those that only have an offset. */
   readonly offsets: readonly GroupOffset[]
 }
@@ -47,7 +47,7 @@ const concurrentDescribesMax = 16
 export async function* describeGroupsInBatches(
   client: KafkaClient,
   groups: readonly (string | ListedGroup)[],
-): AsyncGenerator<readonly (GroupDescription | FailedGroup)[], void> {
+): AsyncGenerator<readonly (GroupDetails | FailedGroup)[], void> {
   for (let start = 0; start < groups.length; start += groupsPerBatch) {
     const batch = groups.slice(start, start + groupsPerBatch)
     const listedGroups = batch.filter(it => typeof it !== 'string')
@@ -67,7 +67,7 @@ export async function* describeGroupsInBatches(
 /** Adds the committed offsets and end offsets to a batch of groups. Each partition is requested once. */
 export async function readGroupOffsets(
   client: KafkaClient,
-  batch: readonly (GroupDescription | FailedGroup)[],
+  batch: readonly (GroupDetails | FailedGroup)[],
   endOffsetOptions: RetryOptions = {},
 ): Promise<readonly (GroupWithOffsets | FailedGroup)[]> {
   // Every group is passed as a consumer group, because Kafka's tool reads committed offsets whatever the type of the group.
@@ -99,7 +99,7 @@ interface GroupPartition extends TopicPartition, Pick<GroupOffset, 'member'> {
   readonly commit: CommittedOffset | undefined
 }
 
-function listGroupPartitions({ members }: GroupDescription, offsets: readonly CommittedOffset[]): GroupPartition[] {
+function listGroupPartitions({ members }: GroupDetails, offsets: readonly CommittedOffset[]): GroupPartition[] {
   const commits = new Map(offsets.map(it => [toPartitionName(it), it]))
   const assignedPartitions = members.flatMap(member => sortPartitions(member.assignment).map(it => ({ ...it, member })))
   const assignedNames = new Set(assignedPartitions.map(toPartitionName))

@@ -1,11 +1,11 @@
 // The equivalent of `kafka-share-groups.sh`, with the same options and output. `given` holds the parsed command-line options.
-import { describeGroup, type GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
+import { describeGroup, type GroupDetails } from '../../../../broker-core/client/admin/describe-group.ts'
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import { alterShareOffsets, deleteShareOffsets, shareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { expectShareGroups } from '../../../../broker-core/client/share/share-membership.ts'
 import { missingCell, widthOf } from '../../shell/columns.ts'
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import {
   type TextColumn,
@@ -17,7 +17,7 @@ import {
   table,
 } from './group-tables.ts'
 import { fetchGroupState, readOffsetsFromFile, formatNewOffsets, parsePartitions, planOffsets } from './groups-reset.ts'
-import { flag, texts } from '../../shell/options.ts'
+import { flag, repeatableOption } from '../../shell/options.ts'
 import { resetOptions, resetTarget, type ResetTarget } from './reset-target.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
@@ -29,7 +29,7 @@ const options = {
   delete: flag('delete groups without members'),
   'reset-offsets': flag('set the start offsets of a group without members'),
   'delete-offsets': flag('delete the offsets of topics'),
-  topic: texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: a topic, or some of its partitions'),
+  topic: repeatableOption('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: a topic, or some of its partitions'),
   'all-topics': flag('all topics for which the group has offsets'),
   ...targetOptions,
   'to-current': flag("to the group's current start offset"),
@@ -46,7 +46,7 @@ const actions = {
   'delete-offsets': deleteOffsets,
 }
 
-export const shareGroups = command({
+export const shareGroups = defineCommand({
   summary: 'Lists and describes share groups, and resets or deletes their offsets.',
   options,
   examples: ['--describe --group workers'],
@@ -105,7 +105,7 @@ async function formatOffsets(client: KafkaClient, groupId: string, isVerbose: bo
   return `\n${table(columns, rows, isVerbose)}`
 }
 
-function formatState(client: KafkaClient, group: GroupDescription, isVerbose: boolean): string {
+function formatState(client: KafkaClient, group: GroupDetails, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = `${node?.host}:${node?.port}  (${group.coordinatorId})`
   const columns: readonly TextColumn[] = [
@@ -120,7 +120,7 @@ function formatState(client: KafkaClient, group: GroupDescription, isVerbose: bo
   return `\n${table(columns, [[groupId, coordinator, state, groupEpoch, assignmentEpoch, members.length]], isVerbose)}`
 }
 
-function formatMembers({ groupId, members }: GroupDescription, isVerbose: boolean): string {
+function formatMembers({ groupId, members }: GroupDetails, isVerbose: boolean): string {
   const columns: readonly TextColumn[] = [
     { title: 'GROUP', width: widthOf([groupId]) },
     { title: 'CONSUMER-ID', width: widthOf(members.map(it => it.memberId)) },

@@ -8,7 +8,7 @@ import { KafkaClientError } from '../../../../broker-core/client/client-error.ts
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { decodeText } from '../../../shared/text/decode-text.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
 import { clampOffsets, parsePartitions, planOffsets } from './groups-reset.ts'
 import { flag, text, integer } from '../../shell/options.ts'
@@ -33,7 +33,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const streamsApplicationReset = command({
+export const streamsApplicationReset = defineCommand({
   summary: 'Resets a Kafka Streams application: resets its offsets and deletes its internal topics.',
   options,
   examples: ['--application-id shop --input-topics orders --dry-run'],

@@ -1,11 +1,11 @@
 // `kafka-streams-groups.sh`, for Kafka Streams applications on the streams protocol (KIP-1071). Its messages are those of Kafka's tool.
 // `given` has the values of the options. *Internal topics* are the repartition and changelog topics that Kafka Streams creates.
-import { type StreamsGroup, streamsGroupOf } from '../../../../broker-core/client/admin/streams-group.ts'
+import { type DescribedStreamsGroup, streamsGroupOf } from '../../../../broker-core/client/admin/streams-group.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { descriptionStatus } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
-import { command, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import {
   deleteGroupsOfType,
@@ -17,7 +17,7 @@ import {
   quoted,
 } from './group-tables.ts'
 import { deleteOffsetsAndPrint, partitionsWithOffsets, parsePartitions, resetGroups } from './groups-reset.ts'
-import { flag, texts } from '../../shell/options.ts'
+import { flag, repeatableOption } from '../../shell/options.ts'
 import { resetOptions, resetTarget } from './reset-target.ts'
 import { formatStreamsTable } from './streams-tables.ts'
 import { deleteStreamsInternalTopics, fetchCommittedInputPartitions, listStreamsInternalTopics } from './streams-topics.ts'
@@ -30,10 +30,16 @@ const options = {
   delete: flag('delete groups without members'),
   'reset-offsets': flag('plan new offsets, and with --execute commit them; the group must have no members'),
   'delete-offsets': flag('delete the committed offsets of input topics'),
-  'input-topic': texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: an input topic, or some of its partitions'),
+  'input-topic': repeatableOption(
+    'TOPIC:0,1',
+    'with --reset-offsets and --delete-offsets: an input topic, or some of its partitions',
+  ),
   'all-input-topics': flag('all input topics for which the group has committed offsets'),
   ...resetOptions,
-  'delete-internal-topic': texts('TOPIC', 'with --reset-offsets --execute: also delete this internal topic of the group'),
+  'delete-internal-topic': repeatableOption(
+    'TOPIC',
+    'with --reset-offsets --execute: also delete this internal topic of the group',
+  ),
   'delete-all-internal-topics': flag('with --delete, or --reset-offsets --execute: also delete all its internal topics'),
 }
 
@@ -47,7 +53,7 @@ const actions = {
   'delete-offsets': deleteStreamsOffsets,
 }
 
-export const streamsGroups = command({
+export const streamsGroups = defineCommand({
   summary: 'Lists, describes and deletes streams groups, and resets or deletes their offsets.',
   options,
   examples: ['--describe --group shop --members'],
@@ -63,7 +69,7 @@ const describeStreamsGroup = (
   client: KafkaClient,
   groupId: string,
   { includeTopologyDescription = false } = {},
-): Promise<StreamsGroup> =>
+): Promise<DescribedStreamsGroup> =>
   client
     .retry(() => streamsGroupOf(client, groupId, { includeTopologyDescription }))
     .catch((error: unknown) => {
@@ -108,7 +114,7 @@ function validateResetOptions(context: StreamsContext): void {
     throw new UsageFailure('One of the reset scopes should be defined: --all-input-topics, --input-topic.')
 }
 
-function selectTopicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonly string[] {
+function selectTopicsToDelete(group: DescribedStreamsGroup, { given }: StreamsContext): readonly string[] {
   const internalTopics = listStreamsInternalTopics(group)
   if (given['delete-all-internal-topics']) return internalTopics
   const unknownTopic = given['delete-internal-topic'].find(name => !internalTopics.includes(name))
@@ -169,7 +175,7 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
     )
 }
 
-async function describeExistingGroups(client: KafkaClient, groupIds: readonly string[]): Promise<StreamsGroup[]> {
+async function describeExistingGroups(client: KafkaClient, groupIds: readonly string[]): Promise<DescribedStreamsGroup[]> {
   const existingGroups = (await listGroupsOfType(client, 'streams')).filter(it => groupIds.includes(it.groupId))
   return await Promise.all(existingGroups.map(it => describeStreamsGroup(client, it.groupId)))
 }
@@ -211,7 +217,7 @@ async function describeTopologies(context: StreamsContext): Promise<void> {
 type ClassicTopology = Parameters<typeof formatInferredTopology>[0]
 
 type TopologySource =
-  | { readonly protocol: 'streams'; readonly group: StreamsGroup }
+  | { readonly protocol: 'streams'; readonly group: DescribedStreamsGroup }
   | { readonly protocol: 'classic'; readonly topology: ClassicTopology }
 
 async function fetchTopologySource(client: KafkaClient, groupId: string, { given, io }: StreamsContext): Promise<TopologySource> {
@@ -233,7 +239,7 @@ async function printClassicTopology(groupId: string, topology: ClassicTopology, 
   await io.write(formatInferredTopology(topology))
 }
 
-const explainMissingTopology = ({ groupId, topologyDescriptionStatus }: StreamsGroup): string =>
+const explainMissingTopology = ({ groupId, topologyDescriptionStatus }: DescribedStreamsGroup): string =>
   topologyDescriptionStatus === descriptionStatus.error
     ? `The broker could not read the topology description of streams group '${groupId}'.`
     : `Streams group '${groupId}' has no topology description. That needs Kafka Streams 4.4 or later, and a plug-in on the brokers of Apache Kafka.`

@@ -2,7 +2,11 @@
 // value.
 import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { offsetRanges } from '../../../../broker-core/client/admin/offsets.ts'
-import { partitionsOfTasks, type StreamsGroup, type StreamsTasks } from '../../../../broker-core/client/admin/streams-group.ts'
+import {
+  partitionsOfTasks,
+  type DescribedStreamsGroup,
+  type StreamsTasks,
+} from '../../../../broker-core/client/admin/streams-group.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { missingCell, widthOf } from '../../shell/columns.ts'
 import { table, type TextColumn } from './group-tables.ts'
@@ -11,7 +15,7 @@ import { sortPartitions } from '../../shell/topic-pattern.ts'
 /** Returns the table that `--offsets`, `--members` or `--state` selects. */
 export async function formatStreamsTable(
   client: KafkaClient,
-  group: StreamsGroup,
+  group: DescribedStreamsGroup,
   view: 'offsets' | 'members' | 'state',
   isVerbose: boolean,
 ): Promise<string> {
@@ -21,7 +25,7 @@ export async function formatStreamsTable(
 }
 
 /** Has a row for each partition of the members' tasks. */
-async function formatOffsets(client: KafkaClient, group: StreamsGroup, isVerbose: boolean): Promise<string> {
+async function formatOffsets(client: KafkaClient, group: DescribedStreamsGroup, isVerbose: boolean): Promise<string> {
   const ranges = await offsetRanges(client, sortPartitions(group.members.flatMap(it => partitionsOfTasks(group, it.assignment))))
   const committed = (await committedOffsets(client, group.groupId)).filter(it => it.offset >= 0)
   const columns: readonly TextColumn[] = [
@@ -42,7 +46,7 @@ async function formatOffsets(client: KafkaClient, group: StreamsGroup, isVerbose
   return table(columns, rows, isVerbose)
 }
 
-function formatMembers(group: StreamsGroup, isVerbose: boolean): string {
+function formatMembers(group: DescribedStreamsGroup, isVerbose: boolean): string {
   const { groupId, members, assignmentEpoch, topology } = group
   const columns: readonly TextColumn[] = [
     { title: 'GROUP', width: widthOf([groupId]) },
@@ -77,7 +81,7 @@ const formatTasks = (prefix: string, { activeTasks, standbyTasks, warmupTasks }:
     .map(([kind, tasks]) => `${prefix}${kind}: ${tasks.map(it => `${it.subtopologyId}:[${it.partitions.join()}]; `).join('')}`)
     .join('')
 
-async function formatState(client: KafkaClient, group: StreamsGroup, isVerbose: boolean): Promise<string> {
+async function formatState(client: KafkaClient, group: DescribedStreamsGroup, isVerbose: boolean): Promise<string> {
   const { groupId, groupState, groupEpoch, assignmentEpoch, members } = group
   const node = client.cluster().brokers.get(await client.coordinator('group', groupId))
   const coordinator = `${node?.host}:${node?.port} (${node?.nodeId})`

@@ -1,6 +1,6 @@
 // The topics of a streams group (KIP-1071), as its topology names them. The application consumes its *input topics*, and Kafka Streams
 // creates *internal topics* for it, such as `shop-counts-changelog`.
-import type { StreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
+import type { DescribedStreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
 import { deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -9,14 +9,14 @@ import { partitionsWithOffsets } from './groups-reset.ts'
 import { isTopicOfApplication } from './streams-application-reset.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
-const listInputTopics = ({ topology }: StreamsGroup): readonly string[] =>
+const listInputTopics = ({ topology }: DescribedStreamsGroup): readonly string[] =>
   topology?.subtopologies?.flatMap(it => it.sourceTopics) ?? []
 
 /**
  * Returns the repartition and changelog topics that belong to the application, and may be deleted with it. Kafka Streams can reuse an input
  * topic as the changelog of a table, so input topics are left out.
  */
-export function listStreamsInternalTopics(group: StreamsGroup): readonly string[] {
+export function listStreamsInternalTopics(group: DescribedStreamsGroup): readonly string[] {
   const inputTopics = listInputTopics(group)
   const createdTopics =
     group.topology?.subtopologies?.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics]) ?? []
@@ -35,7 +35,7 @@ export async function deleteStreamsInternalTopics(client: KafkaClient, topics: r
 /** Returns the partitions of input topics in which the group has a committed offset. */
 export async function fetchCommittedInputPartitions(
   client: KafkaClient,
-  group: StreamsGroup,
+  group: DescribedStreamsGroup,
 ): Promise<readonly TopicPartition[]> {
   const inputTopics = listInputTopics(group)
   return sortPartitions((await partitionsWithOffsets(client, group.groupId)).filter(it => inputTopics.includes(it.topic)))

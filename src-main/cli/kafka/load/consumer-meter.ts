@@ -1,7 +1,7 @@
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { javaDate } from '../../shell/java-compat.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 
 /** The options that the performance tests of consumers and share consumers have in common. */
 export const meterOptions = {
@@ -15,7 +15,7 @@ export const meterOptions = {
   'socket-buffer-size': integer('BYTES', 'accepted for compatibility, and ignored'),
   'date-format': text('FORMAT', 'the format of timestamps (default: yyyy-MM-dd HH:mm:ss:SSS)'),
   'print-metrics': flag('accepted for compatibility, and ignored'),
-  'command-property': texts('NAME=VALUE', 'a property of a Kafka consumer'),
+  'command-property': repeatableOption('NAME=VALUE', 'a property of a Kafka consumer'),
   'consumer.config': text('FILE', 'the same as --command-config'),
 }
 

@@ -1,7 +1,7 @@
 // The counterpart of kafka-consumer-perf-test.sh, with the same output. `context.given` holds the parsed command-line options.
 import { subscribeConsumer } from '../records/consume-records.ts'
 import { consumerProperties } from '../../connection/client-properties.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
@@ -19,7 +19,7 @@ const options = {
 const columns =
   'data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec'
 
-export const consumerPerfTest = command({
+export const consumerPerfTest = defineCommand({
   summary: 'Measures consumer throughput.',
   options,
   examples: ['--topic load --num-records 100000'],

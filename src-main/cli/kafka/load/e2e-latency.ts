@@ -2,7 +2,7 @@ import { createTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { readRanges } from '../../../../broker-core/client/reading/read-ranges.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
 import { text, integer } from '../../shell/options.ts'
 
@@ -22,7 +22,7 @@ const letterA = 0x41
 const alphabetLength = 26
 
 /** Like `kafka-e2e-latency.sh`: produces one record at a time, and measures how long it takes until the record has been fetched. */
-export const endToEndLatency = command({
+export const endToEndLatency = defineCommand({
   summary: 'Measures how long records take from a producer to a consumer.',
   options,
   examples: ['--topic load --num-records 1000 --producer-acks all --record-size 100'],

@@ -3,9 +3,9 @@
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { seededRandom } from '../../../base/random.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 import { pacer, boundedSend, ensureTopic } from '../records/sender.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
 import { createPerfKeyGenerator, createPerfValueGenerator } from './perf-test-records.ts'
@@ -22,8 +22,11 @@ const options = {
   'record-key-range': integer('COUNT', 'with range and random: keys are the numbers below this'),
   'random-seed': integer('NUMBER', 'the seed for random keys and values (default: 0, so that runs are repeatable)'),
   throughput: integer('COUNT', 'the maximum number of records per second; -1 for no limit'),
-  'command-property': { ...texts('NAME=VALUE…', 'properties of a Kafka producer: acks=1 compression.type=lz4'), takesMany: true },
-  'producer-props': { ...texts('NAME=VALUE…', 'the name of the previous option before Kafka 4.2'), takesMany: true },
+  'command-property': {
+    ...repeatableOption('NAME=VALUE…', 'properties of a Kafka producer: acks=1 compression.type=lz4'),
+    takesMany: true,
+  },
+  'producer-props': { ...repeatableOption('NAME=VALUE…', 'the name of the previous option before Kafka 4.2'), takesMany: true },
   'producer.config': text('FILE', 'the same as --command-config'),
   'transactional-id': text('ID', 'send in transactions with this id'),
   'transaction-duration-ms': integer('MS', 'commit each transaction after this long (default with --transactional-id: 3000)'),
@@ -34,7 +37,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const producerPerfTest = command({
+export const producerPerfTest = defineCommand({
   summary: 'Measures producer throughput and latency.',
   options,
   examples: ['--topic load --num-records 100000 --record-size 100 --throughput -1'],

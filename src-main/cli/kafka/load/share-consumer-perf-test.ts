@@ -1,6 +1,6 @@
 // The equivalent of kafka-share-consumer-perf-test, with the same options and output format.
 import type { ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
@@ -10,7 +10,7 @@ import { connectToShare } from '../records/share-reading.ts'
 const membersMax = 1_000
 const pollTimeoutMs = 100
 
-export const shareConsumerPerfTest = command({
+export const shareConsumerPerfTest = defineCommand({
   summary: 'Measures the throughput of a share group.',
   options: {
     ...meterOptions,

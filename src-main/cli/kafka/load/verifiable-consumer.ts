@@ -1,13 +1,13 @@
 import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
 import type { PolledBatches } from '../../../../broker-core/client/consumer/consumer-types.ts'
 import { consumerProperties } from '../../connection/client-properties.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { pollUntilDone, walkRecords, type Walked } from '../records/consume-records.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
 
-export const verifiableConsumer = command({
+export const verifiableConsumer = defineCommand({
   summary: 'Reads a topic as a member of a group, and prints each event as a line of JSON.',
   options: {
     topic: text('TOPIC', 'the topic'),

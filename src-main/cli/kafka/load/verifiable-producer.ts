@@ -2,13 +2,13 @@
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import type { RecordMetadata } from '../../../../broker-core/client/producer/producer-types.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { text, integer } from '../../shell/options.ts'
 import { pacer, boundedSend, ensureTopic } from '../records/sender.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
 
-export const verifiableProducer = command({
+export const verifiableProducer = defineCommand({
   summary: 'Produces increasing numbers to a topic, and prints a line of JSON for each acknowledgement.',
   options: {
     topic: text('TOPIC', 'the topic to produce to'),

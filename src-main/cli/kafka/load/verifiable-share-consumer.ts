@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { SharedRecords, ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
 import type { AcknowledgementResult } from '../../../../broker-core/client/share/share-session.ts'
 import type { AcknowledgeType } from '../../../../broker-core/client/share/share-types.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { UsageFailure, expectDone } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { commandProperties } from '../../shell/properties.ts'
@@ -13,7 +13,7 @@ import { connectToShare } from '../records/share-reading.ts'
 
 const pollMs = 1_000
 
-export const verifiableShareConsumer = command({
+export const verifiableShareConsumer = defineCommand({
   summary: 'Reads a topic as a member of a share group, and prints each event as a line of JSON.',
   options: {
     topic: text('TOPIC', 'the topic'),

@@ -4,10 +4,10 @@ import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { consumerProperties, resolveGroupId } from '../../connection/client-properties.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { pollUntilDone, listPartitions, subscribeConsumer, type TakeRecords, walkRecords } from './consume-records.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { pollUntilDone, listPartitionsOfTopics, subscribeConsumer, type TakeRecords, walkRecords } from './consume-records.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
 import { selectFormat, formatOptions } from './record-formats.ts'
@@ -25,8 +25,8 @@ const options = {
   group: text('GROUP', 'read as a member of this group, and commit, unless the connection is read-only'),
   'isolation-level': text('LEVEL', 'read_committed or read_uncommitted'),
   ...formatOptions,
-  'command-property': texts('NAME=VALUE', 'a property of a Kafka consumer: group.id, auto.offset.reset, …'),
-  'consumer-property': texts('NAME=VALUE', 'the name of --command-property before Kafka 4.2'),
+  'command-property': repeatableOption('NAME=VALUE', 'a property of a Kafka consumer: group.id, auto.offset.reset, …'),
+  'consumer-property': repeatableOption('NAME=VALUE', 'the name of --command-property before Kafka 4.2'),
   'consumer.config': text('FILE', 'the same as --command-config'),
   'skip-message-on-error': flag('skip records that cannot be printed'),
   'enable-systest-events': flag('accepted for compatibility, and ignored'),
@@ -34,7 +34,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const consoleConsumer = command({
+export const consoleConsumer = defineCommand({
   summary: 'Prints the records of topics as they arrive.',
   options,
   examples: ['--topic orders --from-beginning --formatter-property print.key=true'],
@@ -195,7 +195,9 @@ function selectPartitions(
   topics: readonly string[],
   onlyPartition: number | undefined,
 ): readonly TopicPartition[] {
-  const requested = listPartitions(client, topics).filter(it => onlyPartition === undefined || it.partition === onlyPartition)
+  const requested = listPartitionsOfTopics(client, topics).filter(
+    it => onlyPartition === undefined || it.partition === onlyPartition,
+  )
   if (requested.length === 0) throw new CommandFailure(`topic ${topics.join()} has no partition ${onlyPartition}`)
   return requested
 }

@@ -3,10 +3,10 @@
 import { findClusterReplacedError } from '../../../../broker-core/client/connections/cluster-guard.ts'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { inputLines } from '../../shell/input-lines.ts'
-import { flag, optionalText, text, texts, integer } from '../../shell/options.ts'
+import { flag, optionalText, text, repeatableOption, integer } from '../../shell/options.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
 import { type LineRecord, parseRecordLine, readLineFormat } from './line-format.ts'
 import { boundedSend, ensureTopic } from './sender.ts'
@@ -16,14 +16,14 @@ const lineReaderClass = /(^|\.)LineMessageReader$/
 
 const options = {
   topic: text('TOPIC', 'the topic to produce to'),
-  'reader-property': texts(
+  'reader-property': repeatableOption(
     'NAME=VALUE',
     'parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, headers.key.separator, null.marker, ignore.error',
   ),
-  property: texts('NAME=VALUE', 'the name of --reader-property before Kafka 4.2'),
+  property: repeatableOption('NAME=VALUE', 'the name of --reader-property before Kafka 4.2'),
   'reader-config': text('FILE', 'a file with such properties'),
-  'command-property': texts('NAME=VALUE', 'a property of a Kafka producer: acks, compression.type, linger.ms, …'),
-  'producer-property': texts('NAME=VALUE', 'the name of --command-property before Kafka 4.2'),
+  'command-property': repeatableOption('NAME=VALUE', 'a property of a Kafka producer: acks, compression.type, linger.ms, …'),
+  'producer-property': repeatableOption('NAME=VALUE', 'the name of --command-property before Kafka 4.2'),
   'producer.config': text('FILE', 'the same as --command-config'),
   'compression-codec': optionalText('CODEC', `${codecs.join(', ')}; gzip without a value`),
   'request-required-acks': text('ACKS', 'all, 1 or 0'),
@@ -43,7 +43,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const consoleProducer = command({
+export const consoleProducer = defineCommand({
   summary: 'Sends each line of standard input as a record.',
   options,
   examples: ['--topic orders --reader-property parse.key=true --reader-property key.separator=:'],

@@ -1,9 +1,9 @@
 // The counterpart of kafka-console-share-consumer.sh. `context.given` holds the parsed command-line options.
 import type { ShareReader, SharedRecords } from '../../../../broker-core/client/share/share-reader.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { resolveGroupId } from '../../connection/client-properties.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { commandProperties } from '../../shell/properties.ts'
 import type { PrintRecord } from './record-format.ts'
@@ -19,15 +19,18 @@ const options = {
   release: flag('release each record, so that it is delivered again'),
   'reject-message-on-error': flag('reject records that cannot be printed, and continue'),
   ...formatOptions,
-  'command-property': texts('NAME=VALUE', 'a property of a Kafka share consumer: max.poll.records, share.acquire.mode, …'),
-  'consumer-property': texts('NAME=VALUE', 'the name of --command-property before Kafka 4.2'),
+  'command-property': repeatableOption(
+    'NAME=VALUE',
+    'a property of a Kafka share consumer: max.poll.records, share.acquire.mode, …',
+  ),
+  'consumer-property': repeatableOption('NAME=VALUE', 'the name of --command-property before Kafka 4.2'),
   'consumer-config': text('FILE', 'the same as --command-config'),
   'enable-systest-events': flag('print shutdown_complete at the end'),
 }
 
 type Context = CommandContext<typeof options>
 
-export const consoleShareConsumer = command({
+export const consoleShareConsumer = defineCommand({
   summary: 'Consumes and prints records as a member of a share group.',
   options,
   examples: ['--topic jobs --group workers --formatter-property print.delivery=true'],

@@ -14,7 +14,7 @@ import { openRecords } from '../../../../broker-core/kafka/records/record-reader
 import type { CommandIo } from '../../shell/io.ts'
 import type { PrintedRecord } from './record-format.ts'
 
-export const listPartitions = (client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] =>
+export const listPartitionsOfTopics = (client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] =>
   topics.flatMap(topic => (client.cluster().topics.get(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })))
 
 /** Returns a member of the group. A read-only connection cannot join, so it reads all partitions from the group's committed offsets. */
@@ -32,7 +32,7 @@ export function subscribeConsumer(
   }
   io.printError(`The connection is read-only: reading without joining the group ${properties['group.id']} or committing offsets.`)
   const consumer = new KafkaConsumer({ ...properties, 'enable.auto.commit': false }, client)
-  consumer.assign(listPartitions(client, topics))
+  consumer.assign(listPartitionsOfTopics(client, topics))
   return consumer
 }
 

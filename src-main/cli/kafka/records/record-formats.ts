@@ -1,6 +1,6 @@
 import { UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
-import { type ParsedArguments, text, texts } from '../../shell/options.ts'
+import { type ParsedArguments, text, repeatableOption } from '../../shell/options.ts'
 import { commandProperties } from '../../shell/properties.ts'
 import { defaultFormat, type PrintRecord } from './record-format.ts'
 import { decodeGroupRecord } from '../../../../broker-core/kafka/protocol/persisted/group/group-record.ts'
@@ -9,11 +9,11 @@ import { recordJson } from './record-json.ts'
 
 /** The options with which console consumers choose how records are printed. */
 export const formatOptions = {
-  'formatter-property': texts(
+  'formatter-property': repeatableOption(
     'NAME=VALUE',
     'print.key, print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer',
   ),
-  property: texts('NAME=VALUE', 'the name of --formatter-property before Kafka 4.2'),
+  property: repeatableOption('NAME=VALUE', 'the name of --formatter-property before Kafka 4.2'),
   'formatter-config': text('FILE', 'a file with such properties'),
   formatter: text('CLASS', "one of Kafka's formatters, such as those of internal topics"),
   'key-deserializer': text('CLASS', 'StringDeserializer, LongDeserializer, …'),

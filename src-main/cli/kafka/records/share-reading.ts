@@ -1,8 +1,8 @@
 // Connects the CLI's share consumers, and validates the consumer properties that the user has given for them.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { readConsumerProperties } from '../../../../broker-core/client/properties/consumer-properties.ts'
-import { refusedInShareGroups, shareSettingsOf } from '../../../../broker-core/client/properties/share-properties.ts'
-import { ShareReader, type ShareSettings } from '../../../../broker-core/client/share/share-reader.ts'
+import { refusedInShareGroups, extractShareFetchSettings } from '../../../../broker-core/client/properties/share-properties.ts'
+import { ShareReader, type ShareReaderSettings } from '../../../../broker-core/client/share/share-reader.ts'
 import { expectShareGroups } from '../../../../broker-core/client/share/share-membership.ts'
 import { consumerProperties } from '../../connection/client-properties.ts'
 import type { CommandContext } from '../../shell/command.ts'
@@ -13,7 +13,7 @@ import { connectionProperties } from '../../shell/properties.ts'
 export interface ShareReading {
   readonly client: KafkaClient
   /** Adds a member to the group. The callback receives the results of acknowledgements. By default, failures are printed as warnings. */
-  readonly join: (acknowledged?: ShareSettings['acknowledged']) => ShareReader
+  readonly join: (acknowledged?: ShareReaderSettings['acknowledged']) => ShareReader
 }
 
 /** Checks the properties of a share consumer and connects. Throws if the cluster has no share groups. */
@@ -38,10 +38,14 @@ export async function connectToShare(
   await expectShareGroups(client)
   if (client.cluster().topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     io.printError(`topic ${topic} does not exist: waiting for it`)
-  const warnAboutFailures: ShareSettings['acknowledged'] = results => {
+  const warnAboutFailures: ShareReaderSettings['acknowledged'] = results => {
     for (const { error } of results)
       if (error !== undefined) io.printError(`WARNING: records will be redelivered: ${error.message}`)
   }
-  const settings = { ...shareSettingsOf({ ...parsedProperties, 'share.acquire.mode': acquireMode }), groupId, topics: [topic] }
+  const settings = {
+    ...extractShareFetchSettings({ ...parsedProperties, 'share.acquire.mode': acquireMode }),
+    groupId,
+    topics: [topic],
+  }
   return { client, join: (acknowledged = warnAboutFailures) => new ShareReader(client, { ...settings, acknowledged }) }
 }

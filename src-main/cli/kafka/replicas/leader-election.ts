@@ -1,7 +1,7 @@
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import { electLeaders } from '../../../../broker-core/client/admin/reassignments.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, permissionNotes } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { partitionEntries, readJsonObject, findDuplicatePartitions } from '../../shell/read-json.ts'
@@ -17,7 +17,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const leaderElection = command({
+export const leaderElection = defineCommand({
   summary: 'Triggers preferred or unclean leader elections.',
   options,
   examples: ['--election-type preferred --all-topic-partitions'],

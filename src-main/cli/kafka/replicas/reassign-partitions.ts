@@ -1,4 +1,4 @@
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { partitionEntries, readJsonObject, findDuplicatePartitions } from '../../shell/read-json.ts'
@@ -69,7 +69,7 @@ const actions = {
   list: async (context: ReassignContext) => (await import('./reassign-verify.ts')).list(context),
 }
 
-export const reassignPartitions = command({
+export const reassignPartitions = defineCommand({
   summary: 'Moves partitions to other brokers.',
   options,
   examples: ['--generate --topics-to-move-json-file topics.json --broker-list 1,2,3'],

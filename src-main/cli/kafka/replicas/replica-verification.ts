@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { listOffsets, type OffsetSpec } from '../../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { command, type CommandContext, withAllTopics } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { javaDate } from '../../shell/java-compat.ts'
 import { text, integer } from '../../shell/options.ts'
@@ -38,7 +38,7 @@ interface PartitionProgress extends TopicPartition {
 const formatTime = javaDate('yyyy-MM-dd HH:mm:ss,SSS')
 const stalledPauseMs = 100
 
-export const replicaVerification = command({
+export const replicaVerification = defineCommand({
   summary: 'Compares the replicas of partitions batch by batch, until Ctrl-C.',
   options,
   examples: ['--topics-include orders --time -2 --report-interval-ms 5000'],

@@ -14,7 +14,7 @@ import {
   readBatchHeader,
 } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { chooseDumpDecoder, type DumpDecoder, formatDumpedControlRecord } from './dump-decoders.ts'
 import { dumpIndex, isIndex } from './dump-indexes.ts'
 import { readSegmentBatches } from './segment-batches.ts'
@@ -42,7 +42,7 @@ const options = {
 
 type DumpContext = CommandContext<typeof options>
 
-export const dumpLog = command({
+export const dumpLog = defineCommand({
   summary: "Prints the files of a broker's log directory, without changing them or contacting a broker.",
   options,
   isLocal: true,

@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { discardPathSync, removePathSync } from '../../../base/files/file-operations.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { text } from '../../shell/options.ts'
 
-export const serverStop = command({
+export const serverStop = defineCommand({
   summary: 'Stops the brokers that server-start has started on this computer.',
   options: {
     'process-role': text('ROLE', 'only nodes with this role: broker or controller'),

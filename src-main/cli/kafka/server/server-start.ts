@@ -3,18 +3,18 @@ import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
 import { decodeText } from '../../../shared/text/decode-text.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
-import { flag, texts } from '../../shell/options.ts'
+import { flag, repeatableOption } from '../../shell/options.ts'
 import { registerServer } from './running-servers.ts'
 
 /** The equivalent of `kafka-server-start.sh`. */
-export const serverStart = command({
+export const serverStart = defineCommand({
   summary: 'Runs a broker with a server.properties file, until it is stopped.',
   options: {
     daemon: flag('run in the background; the output goes to kafkaServer.out in the folder $LOG_DIR, or logs'),
-    override: texts('NAME=VALUE', 'a property that replaces that of the file; may be repeated'),
+    override: repeatableOption('NAME=VALUE', 'a property that replaces that of the file; may be repeated'),
   },
   // The command connects to no cluster, so it has no connection options.
   isLocal: true,

@@ -9,10 +9,10 @@ import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/dire
 import { uuidFromRandom } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
 import type { Env } from '../../../../broker-core/kafka/env/env.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
-import { command, runAction, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, runAction, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { parseFeatureLevel, showDependencies, showMapping } from '../cluster/features.ts'
-import { withAlias, flag, text, texts } from '../../shell/options.ts'
+import { withAlias, flag, text, repeatableOption } from '../../shell/options.ts'
 import { readServerConfig, storageInfo } from './storage-info.ts'
 
 const options = {
@@ -24,15 +24,15 @@ const options = {
   'ignore-formatted': withAlias('g', flag('with format: leave formatted directories as they are')),
   'add-scram': withAlias(
     'S',
-    texts('CREDENTIAL', 'with format: an initial SCRAM credential, as SCRAM-SHA-256=[name=alice,password=…]'),
+    repeatableOption('CREDENTIAL', 'with format: an initial SCRAM credential, as SCRAM-SHA-256=[name=alice,password=…]'),
   ),
   'release-version': withAlias('r', text('VERSION', 'use the feature levels of this Kafka release, such as 4.1')),
-  feature: withAlias('f', texts('NAME=LEVEL', 'the level of one feature; may be repeated')),
+  feature: withAlias('f', repeatableOption('NAME=LEVEL', 'the level of one feature; may be repeated')),
 }
 
 type StorageContext = CommandContext<typeof options>
 
-export const storage = command({
+export const storage = defineCommand({
   summary: 'Formats and inspects the log directories of a broker.',
   options,
   actions: {

@@ -1,10 +1,10 @@
-import { deleteRecords as deleteRecordsBefore } from '../../../../broker-core/client/admin/delete-records.ts'
-import { command } from '../../shell/command.ts'
+import { deleteRecordsBefore } from '../../../../broker-core/client/admin/delete-records.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { text } from '../../shell/options.ts'
 import { partitionEntries, readJsonObject, findDuplicatePartitions } from '../../shell/read-json.ts'
 
-export const deleteRecords = command({
+export const deleteRecords = defineCommand({
   summary: 'Deletes the records of partitions below an offset.',
   options: {
     'offset-json-file': text(

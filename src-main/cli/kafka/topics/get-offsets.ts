@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { unsupportedApi } from '../../../../broker-core/client/unsupported-api.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { topicMatcher, wholeMatch } from '../../shell/topic-pattern.ts'
@@ -36,7 +36,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const getOffsets = command({
+export const getOffsets = defineCommand({
   summary: 'Prints offsets of partitions: TOPIC:PARTITION:OFFSET.',
   options,
   examples: ['--topic orders --time earliest'],

@@ -2,9 +2,9 @@
 import { createPartitions, createTopics, deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { TopicMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
-import { command, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
+import { defineCommand, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
-import { flag, text, texts, integer } from '../../shell/options.ts'
+import { flag, text, repeatableOption, integer } from '../../shell/options.ts'
 import { topicMatcher } from '../../shell/topic-pattern.ts'
 
 const options = {
@@ -18,7 +18,7 @@ const options = {
   partitions: integer('COUNT', "the number of partitions (default: the cluster's)"),
   'replication-factor': integer('COUNT', "the replication factor (default: the cluster's)"),
   'replica-assignment': text('1:2,2:3', 'brokers of each partition, the preferred leader first'),
-  config: texts('NAME=VALUE', 'a setting of the new topic, such as retention.ms=60000'),
+  config: repeatableOption('NAME=VALUE', 'a setting of the new topic, such as retention.ms=60000'),
   'if-exists': flag('do nothing if the topic does not exist'),
   'if-not-exists': flag('do nothing if the topic already exists'),
   'exclude-internal': flag("leave out Kafka's own topics"),
@@ -34,7 +34,7 @@ export type TopicsContext = CommandContext<typeof options>
 
 const actions = { list, describe, create, alter, delete: remove }
 
-export const topics = command({
+export const topics = defineCommand({
   summary: 'Lists, describes, creates, alters and deletes topics.',
   options,
   examples: ['--create --topic orders --partitions 3'],

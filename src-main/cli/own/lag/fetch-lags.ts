@@ -1,7 +1,7 @@
 // Computes the lag of each partition of a group as the UI does. That differs from kafka-consumer-groups in two ways:
 // - Unread records that retention has deleted count as `removed`, and not as lag.
 // - All partitions of the group's topics are included, even the "unconsumed" ones, which have neither a commit nor a member.
-import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
+import type { GroupDetails } from '../../../../broker-core/client/admin/describe-group.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { type Lag, sumLags, toLag, unknownLag } from '../../../contract/lag.ts'
@@ -24,7 +24,7 @@ const offsetOptions = { timeoutMs: 5_000 }
 
 export async function fetchLagsOfGroups(
   client: KafkaClient,
-  batch: readonly (GroupDescription | FailedGroup)[],
+  batch: readonly (GroupDetails | FailedGroup)[],
 ): Promise<readonly (GroupLags | FailedGroup)[]> {
   const results = (await readGroupOffsets(client, batch, offsetOptions)).map(result =>
     'error' in result ? result : { ...result, unconsumedPartitions: listUnconsumedPartitions(client, result.offsets) },
@@ -71,7 +71,7 @@ function computeLags({ offsets, unconsumedPartitions }: GroupPartitions, bounds:
   return [...offsets, ...nonEmptyUnconsumed].map(it => toPartitionLag(it, findStartOffset(it)))
 }
 
-export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly OffsetWithLag[]> {
+export async function fetchLags(client: KafkaClient, group: GroupDetails): Promise<readonly OffsetWithLag[]> {
   const [result] = await fetchLagsOfGroups(client, [group])
   if (result !== undefined && 'error' in result) throw result.error
   return result?.lags ?? []

@@ -3,11 +3,11 @@
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
-import { row, widthOf } from '../../shell/columns.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { formatRow, widthOf } from '../../shell/columns.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { GroupDiagnoses } from './group-diagnoses.ts'
-import { flag, texts, typedInteger } from '../../shell/options.ts'
+import { flag, repeatableOption, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import { formatLag, knownRecords, type Lag } from '../../../contract/lag.ts'
 import { plural } from '../../../shared/text/numbers.ts'
@@ -21,7 +21,7 @@ const similarReasonsMax = 10
 const clearScreen = '\u001b[H\u001b[2J'
 
 const options = {
-  group: texts('GROUP', 'only this group; may be given several times'),
+  group: repeatableOption('GROUP', 'only this group; may be given several times'),
   watch: flag('keep running and show changes until Ctrl-C'),
   every: typedInteger('MS', 'with --watch: the refresh interval (default: 2000)'),
 }
@@ -38,7 +38,7 @@ interface Session {
   readonly previousLags: Map<string, Lag>
 }
 
-export const lag = command({
+export const lag = defineCommand({
   summary: 'Shows the lag of consumer groups by topic, and explains its cause.',
   options,
   examples: ['', '--group billing --watch'],
@@ -148,7 +148,7 @@ function formatTable(rows: readonly GroupTopicLag[], previousLags: ReadonlyMap<s
     formatChange(previousLags.get(toRowKey(it)), it.lag),
   ])
   const headings = ['GROUP', 'TOPIC', 'PARTITIONS', 'LAG', previousLags.size === 0 ? '' : 'CHANGE']
-  return [headings, ...cells].map(it => `${row(it, widths).trimEnd()}\n`).join('')
+  return [headings, ...cells].map(it => `${formatRow(it, widths).trimEnd()}\n`).join('')
 }
 
 /** Returns a text such as `+120` or `-5`. It is empty if the lag is unchanged, or if either lag is not exactly known. */

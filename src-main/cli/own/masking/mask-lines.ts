@@ -4,7 +4,7 @@ import { leftOutText } from '../../../shared/wording/copy-text.ts'
 import { formatSafeValues, howToMaskInCli, labelNameGroups, safeValuesCaution } from '../../../shared/wording/mask-report.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { MaskPreview, MaskProposal, NameGroup, SafeValues } from '../../../contract/views/masking.ts'
-import { row as formatRow, widthOf } from '../../shell/columns.ts'
+import { formatRow, widthOf } from '../../shell/columns.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 
 const cellCharactersMax = 40

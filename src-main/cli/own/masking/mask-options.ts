@@ -14,19 +14,19 @@ import { defaultFolder } from '../../connection/default-folder.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
-import { inGroup, flag, oneOf, text, texts } from '../../shell/options.ts'
+import { inGroup, flag, oneOf, text, repeatableOption } from '../../shell/options.ts'
 import { readJsonObject } from '../../shell/read-json.ts'
 
 export const maskOptions = inGroup('masking', {
-  mask: texts(
+  mask: repeatableOption(
     '[TOPIC:]FIELD[=KIND]',
     `replace a field, such as key or value.email, with pseudonyms; kinds: ${pseudonymKinds.join(', ')}`,
   ),
-  'mask-optional': texts('[TOPIC:]FIELD[=KIND]', 'like --mask, for a field that the records may not have'),
+  'mask-optional': repeatableOption('[TOPIC:]FIELD[=KIND]', 'like --mask, for a field that the records may not have'),
   'mask-file': text('FILE', 'masking rules, as written by brokerbench mask --out'),
   'mask-proposed': flag('also mask every field that looks private; brokerbench mask shows which'),
   anonymize: flag('mask every key, value field and header value, except those named with --keep'),
-  keep: texts('[TOPIC:]FIELD', 'leave this field unmasked, with everything inside it'),
+  keep: repeatableOption('[TOPIC:]FIELD', 'leave this field unmasked, with everything inside it'),
   'keep-safe': flag('with --anonymize: keep the values that look safe, such as enums; check them with brokerbench mask'),
   unmaskable: oneOf(unmaskableChoices, 'for records that cannot be masked; default: skip for copy, placeholder for slice'),
   times: oneOf(timeChoices, 'with --anonymize: shift moves all times into the past; default: keep for copy, shift for slice'),

@@ -13,7 +13,7 @@ import { previewMasking, proposeMasking } from '../../../transfer/masking/previe
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { findSourceRegistry } from '../../connection/command-registry.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { readMaskingOptions, maskOptions, proposedRules, readMaskingSecret } from './mask-options.ts'
@@ -31,7 +31,7 @@ type Context = CommandContext<typeof options>
 
 const previewedRecords = 3
 
-export const mask = command({
+export const mask = defineCommand({
   summary: 'Lists the fields of a topic and which look private. With rules, shows records before and after. Changes no record.',
   options,
   examples: ['orders', 'orders --anonymize --keep-safe --out rules.json'],

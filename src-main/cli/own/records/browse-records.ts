@@ -19,7 +19,7 @@ import type { QueryExplanation } from '../../../contract/views/search.ts'
 import type { RecordSearch } from '../../../records/search/record-search.ts'
 import type { RecordField } from '../../../shared/fields/record-field.ts'
 import { describePoison } from '../../../records/messages/find-poison.ts'
-import { keyAndValue as displayedParts } from '../../../records/reading/missing-schemas.ts'
+import { keyAndValue } from '../../../records/reading/missing-schemas.ts'
 import { choosePrintedKey, flattenValueText, formatHeaderBytes, formatRecordTimestamp } from './printed-parts.ts'
 import { type RangeScan, type ScannedRecord, scanTopicForNewest, scanTopicForward } from './topic-scan.ts'
 
@@ -63,7 +63,7 @@ export async function browseRecords(
   const selection = { isolation: 'read-uncommitted', ...request.selection } as const
   const { topic, start, newest = null, filter = null } = selection
   const { watched: displayedFields } = request
-  const search = createSearch(selection, request, displayedParts, displayedFields)
+  const search = createSearch(selection, request, keyAndValue, displayedFields)
   assertTopicAndPartitionsExist(request)
   const resolvedSelection = await resolveIgnoringNewest(selection, request)
   const { unreadable: unreadablePartitionsMessage } = resolvedSelection

@@ -4,7 +4,7 @@ import { type BrowsedRecord, createDecodeFailureCounter, formatRecord, formatVal
 import type { BrowsedView } from './browse-view.ts'
 import { findBrowseRegistry } from '../../connection/command-registry.ts'
 import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
@@ -39,7 +39,7 @@ const options = {
 
 type Context = CommandContext<typeof options>
 
-export const browse = command({
+export const browse = defineCommand({
   summary: 'Prints decoded records: the newest ones, or a range of times or offsets, optionally filtered.',
   options,
   examples: [

@@ -2,7 +2,7 @@
 // user's own file) or `schema:NAME` (a local schema), or a chain of steps such as `base64>gunzip>json`.
 import { join, resolve } from 'node:path'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { glue as glueSettings } from '../../../contract/calls/registry.ts'
+import { glueSettings } from '../../../contract/calls/registry.ts'
 import { customNameOf, decodersInMenu, isValidChain } from '../../../contract/decoders.ts'
 import type { CustomDecoderFile } from '../../../contract/views/app.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'

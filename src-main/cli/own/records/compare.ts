@@ -14,7 +14,7 @@ import type { ComparedRecord, Comparison, ComparisonHint } from '../../../contra
 import { compareTopics, type TopicSource } from '../../../records/compare/compare-topics.ts'
 import { commandRegistry } from '../../connection/command-registry.ts'
 import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { OutputClosed } from '../../shell/io.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
@@ -37,7 +37,7 @@ const options = {
 
 const exitStatuses = { equal: 0, different: 1, incomplete: 2 } as const
 
-export const compare = command({
+export const compare = defineCommand({
   summary: 'Lists which selected records of one topic are missing, duplicated or out of order in a second topic.',
   options,
   examples: ['orders payments --link id --to-link order'],

@@ -17,7 +17,7 @@ import { findSourceRegistry } from '../../connection/command-registry.ts'
 import { describeLocalTarget } from '../../connection/default-folder.ts'
 import { announceSafeValues, readMaskingSecret } from '../masking/mask-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { commandDecoders } from './command-decoding.ts'
 import { maskedFileVersion, plainFileVersion, readResumeFile, type ResumeFile, writeResumeFile } from './resume-file.ts'
@@ -35,7 +35,7 @@ type ResumeFields = Omit<ResumeFile, 'position'>
 /** Creates an error with the command's default exit status. Each hint is printed on a line of its own after the message. */
 const createFailure = (message: string, hints: readonly string[]) => new CommandFailure(message, undefined, hints)
 
-export const copy = command({
+export const copy = defineCommand({
   summary: 'Copies records with their headers, timestamps and schemas to a topic in any cluster.',
   options: copyCommandOptions,
   examples: [

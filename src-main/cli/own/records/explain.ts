@@ -8,7 +8,7 @@ import type { HistoryEvent, RecordHistory } from '../../../contract/views/record
 import { findRegistryFromOption } from '../../connection/command-registry.ts'
 import { runningCluster } from '../../connection/running-cluster.ts'
 import { widthOf } from '../../shell/columns.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { commandDecoders, schemaOptions } from './command-decoding.ts'
 import { parseRecordChoice, readDownstream, readHistory } from './read-history.ts'
@@ -29,7 +29,7 @@ const options = {
   ...schemaOptions,
 }
 
-export const explain = command({
+export const explain = defineCommand({
   summary: 'Prints what happened to a record, and what each group did with it.',
   options,
   examples: ['orders --key C-1041', 'orders --partition 0 --offset 5 --downstream'],

@@ -16,7 +16,7 @@ import type { FieldStats, Grouping } from '../../../contract/views/stats.ts'
 import { runningCluster } from '../../connection/running-cluster.ts'
 import { widthOf } from '../../shell/columns.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
+import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
@@ -35,7 +35,7 @@ const options = {
   ...schemaOptions,
 }
 
-export const stats = command({
+export const stats = defineCommand({
   summary: 'Counts the values of a field, and for numbers prints the sum, minimum, maximum, mean and percentiles.',
   options,
   examples: ['orders --field city --from -1h', 'orders --field total --by city'],

@@ -5,7 +5,7 @@ import type { SliceRequest } from '../../../transfer/slices/take-slice.ts'
 import { maskOptions } from '../masking/mask-options.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { inGroup, flag, text, texts } from '../../shell/options.ts'
+import { inGroup, flag, text, repeatableOption } from '../../shell/options.ts'
 import { parseRate, parseSelection, parseTopics, selectionOptions } from '../records/selection-options.ts'
 
 export const sliceOptions = {
@@ -15,12 +15,12 @@ export const sliceOptions = {
   }),
   ...selectionOptions,
   // `topic` and `until` replace the entries of `selectionOptions`, because they need other help texts here.
-  topic: texts('TOPIC', 'a topic to include; may be repeated, and can also be given without --topic'),
+  topic: repeatableOption('TOPIC', 'a topic to include; may be repeated, and can also be given without --topic'),
   ...inGroup('range', {
     until: text('TIME', 'end before the first record at or after this time'),
   }),
   'all-topics': flag('include all topics except internal ones'),
-  group: texts('GROUP', 'include the offsets of this consumer or share group; may be repeated'),
+  group: repeatableOption('GROUP', 'include the offsets of this consumer or share group; may be repeated'),
   'all-groups': flag('include every group that has offsets in these topics'),
   ...inGroup('decoding', {
     registry: text('URL', 'the schema registry of the source'),
@@ -30,7 +30,7 @@ export const sliceOptions = {
   ...inGroup('destination', {
     out: text('FILE', 'the bundle to write; without it, the slice goes into the local cluster, which must be running'),
     overwrite: flag('replace the file if it exists'),
-    as: texts('TOPIC=NAME', 'without --out: rename a topic in the local cluster; may be repeated'),
+    as: repeatableOption('TOPIC=NAME', 'without --out: rename a topic in the local cluster; may be repeated'),
     data: text('DIR', 'the data directory of the local cluster; default: that of the app'),
   }),
 }

@@ -10,7 +10,7 @@ import type { SliceSource } from '../../../transfer/slices/slice-source.ts'
 import { type SliceScan, type TakeOptions, writeSlice } from '../../../transfer/slices/take-slice.ts'
 import { announceSafeValues, readMaskingOptions, readMaskingSecret, suggestKeepSafe } from '../masking/mask-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { command } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { parseLocalNames, sliceOptions, parseSliceRequest, type SliceCommand } from './slice-options.ts'
 import { commandDecoders } from '../records/command-decoding.ts'
@@ -23,7 +23,7 @@ import { defaultFolder } from '../../connection/default-folder.ts'
 import { importSliceLocally } from './local-import.ts'
 import { createSliceProgressListener, formatSliceReport, toSliceFailure } from './slice-output.ts'
 
-export const slice = command({
+export const slice = defineCommand({
   summary: 'Saves records with their offsets, schemas and group offsets to a bundle, or imports them into the local cluster.',
   options: sliceOptions,
   examples: ['orders --newest 100 --group billing --out bug.bundle', 'orders -c staging --from -1h --anonymize'],

@@ -3,7 +3,7 @@
 // The pasted options are in `draft.oauthOptions`. The results are written into the draft, which collects the values for the connection
 // form, and errors are added to `draft.problems`.
 import { findEntraHost, isGoogleKafkaHost } from '../../authentication/cloud-hosts.ts'
-import type { ConnectionDraft } from '../connection-draft.ts'
+import type { RecognizedSettings } from '../connection-draft.ts'
 
 /** `findEntraHost` returns the host that issues the tokens for a broker of Azure Event Hubs, and undefined for any other broker. */
 export const isEventHubsHost = (host: string): boolean => findEntraHost(host) !== undefined
@@ -16,7 +16,7 @@ const azureCallbackClass = /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackH
  * Detects Google Cloud and Azure by the broker's domain, or else by the callback class. The domain matters because applications
  * often use a callback class of their own for these clouds.
  */
-export function resolveCloudOauth(draft: ConnectionDraft, host: string): void {
+export function resolveCloudOauth(draft: RecognizedSettings, host: string): void {
   const { security, oauth, callbackHandlerClass: handler = '' } = draft
   if (security.mechanism !== 'OAUTHBEARER') return
   const isGoogle = isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')
@@ -25,7 +25,7 @@ export function resolveCloudOauth(draft: ConnectionDraft, host: string): void {
 }
 
 /** Prefers a client secret to a managed identity, and falls back on the Azure CLI. */
-function resolveAzure(draft: ConnectionDraft, host: string): void {
+function resolveAzure(draft: RecognizedSettings, host: string): void {
   const { oauthOptions: options } = draft
   const secret = options.get('azure.credential.client.secret')
   const enablesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
@@ -35,7 +35,7 @@ function resolveAzure(draft: ConnectionDraft, host: string): void {
 }
 
 function applyAzureSecret(
-  { security, secrets, oauth, oauthOptions, problems }: ConnectionDraft,
+  { security, secrets, oauth, oauthOptions, problems }: RecognizedSettings,
   host: string,
   secret: string,
 ): void {
@@ -55,21 +55,21 @@ function applyAzureSecret(
 /** Azure's instance metadata service (IMDS), which issues the tokens of a managed identity. */
 const imdsUrl = 'http://169.254.169.254/metadata/identity/oauth2/token'
 
-function applyManagedIdentity({ oauth, oauthOptions }: ConnectionDraft, host: string): void {
+function applyManagedIdentity({ oauth, oauthOptions }: RecognizedSettings, host: string): void {
   const clientId = oauthOptions.get('azure.credential.client.id')
   const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
   oauth.method = 'managed-identity'
   oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`
 }
 
-function applyAzureCli({ oauth, oauthOptions, problems }: ConnectionDraft): void {
+function applyAzureCli({ oauth, oauthOptions, problems }: RecognizedSettings): void {
   oauth.method = 'az'
   if (oauthOptions.has('azure.credential.client.certificate.path'))
     problems.push('The client certificate is not used directly: pass it to “az login”, and get the token from the Azure CLI.')
 }
 
 /** Applies librdkafka's `azure_imds`, which takes the parameters of the token request from `query=…` in `sasl.oauthbearer.config`. */
-export function resolveAzureImds({ oauth, oauthOptions: options, problems }: ConnectionDraft): void {
+export function resolveAzureImds({ oauth, oauthOptions: options, problems }: RecognizedSettings): void {
   const config = options.get('sasl.oauthbearer.config') ?? ''
   const query = /(?:^|,)\s*query=(?<query>[^,]+)/.exec(config)?.groups?.['query']?.trim()
   if (query === undefined && !oauth.tokenUrl)

@@ -4,7 +4,7 @@
 // Example: `Krb5LoginModule required useKeyTab=true keyTab="a.keytab" principal="alice"` results in GSSAPI with that keytab.
 import type { LoginModule } from '../../../../broker-core/kafka/model/jaas.ts'
 import { defaultKerberosSettings, type KerberosSettings } from '../../../contract/views/app.ts'
-import { type ConnectionDraft, type SettingHandler, createSetter } from '../connection-draft.ts'
+import { type RecognizedSettings, type SettingHandler, createSetter } from '../connection-draft.ts'
 
 /** Matches `kafka`, but not a whole principal such as `kafka/host@REALM`. */
 const serviceNamePattern = /^[^\s/@]{1,200}$/
@@ -36,7 +36,7 @@ const moduleOptionHandlers: Readonly<Record<string, SettingHandler>> = {
 }
 
 /** Applies the options of a Krb5LoginModule to the draft, and returns the first problem. */
-export function applyKerberosModule({ options }: LoginModule, draft: ConnectionDraft): string | undefined {
+export function applyKerberosModule({ options }: LoginModule, draft: RecognizedSettings): string | undefined {
   // This is the module's default, which its option `useKeyTab` may override below.
   draft.kerberos.usesKeytab = false
   const problems = Object.entries(moduleOptionHandlers).map(([name, apply]) => {
@@ -94,7 +94,7 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
  * Returns the Kerberos settings, if the text has any and the mechanism is GSSAPI. GSSAPI is the default of Java and librdkafka,
  * so this function sets it in the draft unless the text names another mechanism or has a password.
  */
-export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | undefined {
+export function resolveKerberos(draft: RecognizedSettings): KerberosSettings | undefined {
   const { security, secrets, kerberos, resolvesAliases = false } = draft
   warnIfAliasesAffectTls(draft)
   // `client.dns.lookup` affects the brokers' principals, but is also common without Kerberos, so it does not imply GSSAPI.
@@ -106,14 +106,14 @@ export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | unde
   return security.mechanism === 'GSSAPI' ? buildKerberosSettings(draft) : undefined
 }
 
-function warnIfAliasesAffectTls({ security, resolvesAliases = false, warnings }: ConnectionDraft): void {
+function warnIfAliasesAffectTls({ security, resolvesAliases = false, warnings }: RecognizedSettings): void {
   const verifiesHostName = security.protocol?.endsWith('tls') === true && security.verifyName !== false
   if (resolvesAliases && verifiesHostName)
     warnings.push('client.dns.lookup does not apply to TLS: the certificates must also name the bootstrap address.')
 }
 
 /** Chooses between the keytab and the ticket cache. Adds a problem to the draft if the keytab or its principal is missing. */
-function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: ConnectionDraft): KerberosSettings {
+function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: RecognizedSettings): KerberosSettings {
   const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...explicitSettings } = kerberos
   const keytab = chooseKeytab(kerberos)
   // `keytabPrincipal` is from librdkafka's settings or a kinit command, and only applies together with a keytab.
@@ -133,7 +133,7 @@ function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: 
 }
 
 /** Returns null if only the ticket cache is used. */
-function chooseKeytab({ keytab, usesKeytab, prefersTicketCache, principal }: ConnectionDraft['kerberos']): string | null {
+function chooseKeytab({ keytab, usesKeytab, prefersTicketCache, principal }: RecognizedSettings['kerberos']): string | null {
   if (usesKeytab === false) return null
   // With `useTicketCache`, Java tries the cache first, and can only fall back on the keytab if a principal is set.
   if (prefersTicketCache === true && principal === undefined) return null

@@ -2,13 +2,13 @@
 // supported module has a handler, which returns an error message, or undefined on success.
 // Example: `PlainLoginModule required username="alice" password="s3cret";` sets the user and the password, and also the mechanism
 // PLAIN unless one is already set.
-import type { ConnectionDraft } from '../connection-draft.ts'
+import type { RecognizedSettings } from '../connection-draft.ts'
 import type { LoginModule } from '../../../../broker-core/kafka/model/jaas.ts'
 import { isWithoutEffect } from '../ignored-settings.ts'
 import { applyKerberosModule } from './kerberos-settings.ts'
 import { oauthSettings } from './oauth-settings.ts'
 
-type LoginModuleHandler = (jaas: LoginModule, draft: ConnectionDraft) => string | undefined
+type LoginModuleHandler = (jaas: LoginModule, draft: RecognizedSettings) => string | undefined
 
 const createPasswordHandler =
   (defaultMechanism: 'PLAIN' | 'SCRAM-SHA-512'): LoginModuleHandler =>
@@ -42,7 +42,7 @@ const applyOauthModule: LoginModuleHandler = ({ options }, draft) => {
  * A SASL extension, such as `extension_logicalCluster`, is applied at once. The options of Strimzi's OAuth library (`oauth.…`), of Azure
  * and of the trust store depend on each other. They are only collected in `oauthOptions`, which is evaluated after all settings are read.
  */
-function storeOauthModuleOption(name: string, value: string, { oauth, oauthOptions }: ConnectionDraft): void {
+function storeOauthModuleOption(name: string, value: string, { oauth, oauthOptions }: RecognizedSettings): void {
   const extension = /^(?:extension_|oauth\.sasl\.extension\.)(?<extension>.*)$/.exec(name)?.groups?.['extension']
   if (extension !== undefined) {
     oauth.extensions = { ...oauth.extensions, [extension]: value }
@@ -59,7 +59,7 @@ const applyAwsModule: LoginModuleHandler = ({ options }, draft) => {
   return applyAwsOptions(options, draft)
 }
 
-function applyAwsOptions(options: LoginModule['options'], { aws }: ConnectionDraft): string | undefined {
+function applyAwsOptions(options: LoginModule['options'], { aws }: RecognizedSettings): string | undefined {
   const { awsProfileName, awsRoleArn, awsAddDefaultProviders } = options
   const usesOnlyProfile = awsProfileName !== undefined && awsAddDefaultProviders?.toLowerCase() === 'false'
   aws.credentials = usesOnlyProfile ? 'profile' : 'default'

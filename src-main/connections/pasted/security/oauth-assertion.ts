@@ -5,12 +5,17 @@
 import { toFailure } from '../../../base/failures.ts'
 import { type AssertionSettings, defaultAssertionSettings } from '../../../contract/views/app.ts'
 import { decryptPemKey } from '../../key-store.ts'
-import type { ConnectionDraft } from '../connection-draft.ts'
+import type { RecognizedSettings } from '../connection-draft.ts'
 
 export const assertionOptionPrefix = 'sasl.oauthbearer.assertion.'
 
 /** As in Kafka, an assertion file takes precedence over a private key, and either takes precedence over a client secret. */
-export async function resolveOauthAssertion({ oauth, secrets, oauthOptions: options, problems }: ConnectionDraft): Promise<void> {
+export async function resolveOauthAssertion({
+  oauth,
+  secrets,
+  oauthOptions: options,
+  problems,
+}: RecognizedSettings): Promise<void> {
   const getOption = (name: string) => options.get(`${assertionOptionPrefix}${name}`)
   const file = getOption('file') ?? getOption('private.key.file')
   const keyPem = getOption('private.key.pem')

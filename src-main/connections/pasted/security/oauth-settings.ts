@@ -6,7 +6,7 @@
 // Example: Strimzi's `oauth.token.endpoint.uri` and `oauth.refresh.token` result in the mechanism OAUTHBEARER, `oauth.tokenUrl`,
 // and the method `refresh-token`. An undefined `oauth.method` means the default, which is client credentials.
 import type { OauthMethod } from '../../../contract/views/app.ts'
-import { type ConnectionDraft, type SettingHandler, createSetter } from '../connection-draft.ts'
+import { type RecognizedSettings, type SettingHandler, createSetter } from '../connection-draft.ts'
 import { isCloudHost, isEventHubsHost, resolveAzureImds, resolveCloudOauth } from './cloud-oauth.ts'
 import { assertionOptionPrefix, resolveOauthAssertion } from './oauth-assertion.ts'
 
@@ -49,7 +49,7 @@ export const oauthSettings: Readonly<Record<string, SettingHandler>> = {
 }
 
 /** Decides where tokens come from. An application's OAuth settings for other services are ignored if Kafka uses another mechanism. */
-export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
+export async function resolveOauth(draft: RecognizedSettings): Promise<void> {
   const { security } = draft
   const brokerHost = draft.bootstrap?.[0]?.replace(/:\d+$/, '') ?? ''
   inferMechanism(draft, brokerHost)
@@ -59,11 +59,11 @@ export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
   checkCallbackHandler(draft)
 }
 
-const hasAzureOptions = ({ oauthOptions }: ConnectionDraft): boolean =>
+const hasAzureOptions = ({ oauthOptions }: RecognizedSettings): boolean =>
   [...oauthOptions.keys()].some(name => name.startsWith('azure.'))
 
 /** Spring Cloud Azure sets the protocol and the mechanism by itself, and Strimzi's token endpoint implies the mechanism. */
-function inferMechanism(draft: ConnectionDraft, host: string): void {
+function inferMechanism(draft: RecognizedSettings, host: string): void {
   const { security, oauthOptions } = draft
   if (security.username !== undefined) return
   if (hasAzureOptions(draft) && isEventHubsHost(host)) {
@@ -74,7 +74,7 @@ function inferMechanism(draft: ConnectionDraft, host: string): void {
 }
 
 /** Tries each client's way of configuring a token source. If the text uses none, checks whether the cluster is on Google Cloud or Azure. */
-async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise<void> {
+async function resolveTokenSource(draft: RecognizedSettings, host: string): Promise<void> {
   const { oauth, oauthOptions, problems } = draft
   resolveEndpoint(draft)
   resolveStrimziMethod(draft)
@@ -87,7 +87,7 @@ async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise
 }
 
 /** Copies the token endpoint, the client's credentials and the trusted certificates from the options to their fields. */
-function resolveEndpoint({ security, secrets, oauth, oauthOptions: options, tokenTrustStore }: ConnectionDraft): void {
+function resolveEndpoint({ security, secrets, oauth, oauthOptions: options, tokenTrustStore }: RecognizedSettings): void {
   const copyOption = (name: string, set: (value: string) => void): void => {
     const value = options.get(name)
     if (value !== undefined) set(value)
@@ -113,7 +113,7 @@ const strimziMethods: readonly { readonly method: OauthMethod; readonly name: st
 ]
 
 /** Each of Strimzi's secrets is either in the option itself, or in a file that the option with the suffix `.location` names. */
-function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: ConnectionDraft): void {
+function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: RecognizedSettings): void {
   const selectedMethod = strimziMethods.find(({ name }) => options.has(name) || options.has(`${name}.location`))
   if (selectedMethod === undefined) return
   const { method, name } = selectedMethod
@@ -141,7 +141,7 @@ const findUnsupported = (options: ReadonlyMap<string, string>): string[] =>
     .map(([name, value]) => `${name}=${value} is not supported. Enter a command that prints a token instead.`)
 
 /** librdkafka passes `sasl.oauthbearer.config` either to Azure's instance metadata service or to a callback of the application. */
-function resolveLibrdkafkaConfig(draft: ConnectionDraft, host: string): void {
+function resolveLibrdkafkaConfig(draft: RecognizedSettings, host: string): void {
   const { oauth, oauthOptions, problems } = draft
   const metadataService = oauthOptions.get('sasl.oauthbearer.metadata.authentication.type') ?? ''
   if (/azure_imds$/i.test(metadataService)) {
@@ -159,7 +159,7 @@ function resolveLibrdkafkaConfig(draft: ConnectionDraft, host: string): void {
 const standardCallbackClass = /(?:OAuthBearerLogin|JaasClientOauthLogin)CallbackHandler$/
 
 /** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
-function checkCallbackHandler(draft: ConnectionDraft): void {
+function checkCallbackHandler(draft: RecognizedSettings): void {
   const { oauth, callbackHandlerClass: handler, problems } = draft
   if (handler === undefined || standardCallbackClass.test(handler)) return
   const usesCloudCli = oauth.method === 'az' || oauth.method === 'gcloud'

@@ -2,7 +2,7 @@
 // mechanism, the credentials, and the login modules in `sasl.jaas.config`. A handler writes one pasted value into the *draft*, which
 // collects the form's values. It returns an error message, or undefined on success. `createSetter` makes a handler that cannot fail.
 // Example: `sasl.mechanism=scram_sha_512` sets `draft.security.mechanism` to `SCRAM-SHA-512`.
-import { type ConnectionDraft, type SettingHandler, createSetter } from '../connection-draft.ts'
+import { type RecognizedSettings, type SettingHandler, createSetter } from '../connection-draft.ts'
 import { parseJaas } from '../../../../broker-core/kafka/model/jaas.ts'
 import { isKnownJaasOption, loginModuleHandlers } from './login-modules.ts'
 
@@ -31,7 +31,7 @@ const applyScramMechanism: SettingHandler = (value, draft, setting) =>
   applyMechanism(/^sha/i.test(value) ? `SCRAM-${value}` : value, draft, setting)
 
 /** Applies the login module in `sasl.jaas.config`, and adds a warning for each of its options that is not supported. */
-export function applyJaas(value: string, draft: ConnectionDraft): string | undefined {
+export function applyJaas(value: string, draft: RecognizedSettings): string | undefined {
   draft.hasLoginModule = true
   const jaas = parseJaas(value)
   if (jaas === undefined) return 'sasl.jaas.config must be a single login module with its options.'

@@ -1,7 +1,7 @@
 // Derives the security protocol where a pasted text names none, and makes sure that a login is never unencrypted by accident.
 // Some clients have on/off switches instead of a protocol. For example, `ssl: true` and a user name result in the protocol `sasl-tls`.
 // The `draft` collects the settings that were parsed from the text. The functions here change it in place, and add warnings and problems.
-import type { ConnectionDraft, Setting } from '../connection-draft.ts'
+import type { RecognizedSettings, Setting } from '../connection-draft.ts'
 import { describeSetting, lookUpSetting } from '../setting-names.ts'
 import { applyTlsSwitch } from './tls-settings.ts'
 
@@ -9,12 +9,12 @@ import { applyTlsSwitch } from './tls-settings.ts'
  * Tells the user if the connection would not use TLS although some settings suggest it. `hints` are such settings, for example
  * `TLS_ENABLED=true`, whether or not they were applied. The protocol is not changed.
  */
-export function checkTlsHints(draft: ConnectionDraft, hints: readonly Setting[]): void {
+export function checkTlsHints(draft: RecognizedSettings, hints: readonly Setting[]): void {
   warnOfOverruledSwitch(draft, hints)
   reportMissingSwitch(draft, hints)
 }
 
-function warnOfOverruledSwitch(draft: ConnectionDraft, hints: readonly Setting[]): void {
+function warnOfOverruledSwitch(draft: RecognizedSettings, hints: readonly Setting[]): void {
   const enablingSetting = hints.find(it => lookUpSetting(it)?.apply === applyTlsSwitch)
   const isSwitchedOn = draft.tlsSwitch === 'on' || enablingSetting !== undefined
   if (!isSwitchedOn || !isPlaintextChosen(draft)) return
@@ -23,14 +23,14 @@ function warnOfOverruledSwitch(draft: ConnectionDraft, hints: readonly Setting[]
 }
 
 /** An explicit protocol takes precedence over the switch. */
-const isPlaintextChosen = ({ security: { protocol }, tlsSwitch }: ConnectionDraft): boolean =>
+const isPlaintextChosen = ({ security: { protocol }, tlsSwitch }: RecognizedSettings): boolean =>
   protocol === undefined ? tlsSwitch === 'off' : protocol.endsWith('plaintext')
 
 /**
  * Adds a problem if SASL is switched on and something suggests TLS, but no setting switches TLS on or off. Without this problem,
  * `inferProtocol` would choose plaintext, and the login would be unencrypted.
  */
-function reportMissingSwitch(draft: ConnectionDraft, hints: readonly Setting[]): void {
+function reportMissingSwitch(draft: RecognizedSettings, hints: readonly Setting[]): void {
   const { security, tlsSwitch, saslSwitch, problems } = draft
   const isTlsUndecided = security.protocol === undefined && tlsSwitch === undefined
   if (saslSwitch !== 'on' || !isTlsUndecided) return
@@ -40,14 +40,14 @@ function reportMissingSwitch(draft: ConnectionDraft, hints: readonly Setting[]):
   problems.push(`${subject} suggests TLS, but nothing switches it on: set the security protocol.`)
 }
 
-const hasTlsSettings = ({ security, trustStore, caFile }: ConnectionDraft): boolean =>
+const hasTlsSettings = ({ security, trustStore, caFile }: RecognizedSettings): boolean =>
   [security.caPem, security.certificatePem, security.verify, trustStore.path, caFile.path].some(it => it !== undefined)
 
 /**
  * Sets the protocol from the TLS and SASL switches, unless the text names one. Credentials with neither a protocol nor a switch are
  * reported as a problem, because Kafka's clients would ignore them.
  */
-export function inferProtocol(draft: ConnectionDraft): void {
+export function inferProtocol(draft: RecognizedSettings): void {
   const { security, problems } = draft
   if (security.protocol !== undefined) return
   const transport = inferTransport(draft)
@@ -57,23 +57,23 @@ export function inferProtocol(draft: ConnectionDraft): void {
 }
 
 /** Returns undefined if the switches do not decide whether to use TLS. */
-function inferTransport({ tlsSwitch, saslSwitch, problems }: ConnectionDraft): 'tls' | 'plaintext' | undefined {
+function inferTransport({ tlsSwitch, saslSwitch, problems }: RecognizedSettings): 'tls' | 'plaintext' | undefined {
   if (tlsSwitch !== undefined) return tlsSwitch === 'on' ? 'tls' : 'plaintext'
   // A SASL switch without a TLS switch means plaintext. But if the draft has a problem, the transport stays undecided, because that
   // problem may be a TLS switch that is missing or could not be parsed.
   return saslSwitch !== undefined && problems.length === 0 ? 'plaintext' : undefined
 }
 
-function usesSasl(draft: ConnectionDraft): boolean {
+function usesSasl(draft: RecognizedSettings): boolean {
   if (draft.saslSwitch !== undefined) return draft.saslSwitch === 'on'
   return hasCredentials(draft) || draft.security.mechanism !== undefined
 }
 
-const hasCredentials = ({ security, secrets }: ConnectionDraft): boolean =>
+const hasCredentials = ({ security, secrets }: RecognizedSettings): boolean =>
   security.username !== undefined || secrets.password !== undefined
 
 /** Returns a problem for TLS settings without a protocol, which would silently result in an unencrypted connection. */
-export function findUnusedTls(draft: ConnectionDraft): readonly string[] {
+export function findUnusedTls(draft: RecognizedSettings): readonly string[] {
   const { bootstrap, security } = draft
   // With a user name, `inferProtocol` has already reported the missing protocol.
   const hasNoProtocolOrUser = security.protocol === undefined && security.username === undefined

@@ -1,7 +1,7 @@
 // Handlers for TLS: switches such as `ssl: true`, key stores, PEM texts and files, and verification. A handler writes one pasted
 // value into the draft of the connection, and returns an error message if the value cannot be used. Files are read later.
 import { pemBlocks } from '../../../../broker-core/kafka/env/node/certificates/pem-text.ts'
-import { type ConnectionDraft, type NamedFile, type SettingHandler, createSetter } from '../connection-draft.ts'
+import { type RecognizedSettings, type NamedFile, type SettingHandler, createSetter } from '../connection-draft.ts'
 
 type DraftFile = 'trustStore' | 'keyStore' | 'caFile' | 'certificateFile' | 'keyFile'
 
@@ -15,7 +15,7 @@ const createFileSetter =
 
 /** Creates the handler of a setting that contains either a path or the PEM text itself. */
 const createPemOrPathSetter =
-  (name: DraftFile, set: (draft: ConnectionDraft, pem: string) => void): SettingHandler =>
+  (name: DraftFile, set: (draft: RecognizedSettings, pem: string) => void): SettingHandler =>
   (value, draft, setting) => {
     if (pemBlocks(value).length > 0) set(draft, value)
     else if (isPath(value, setting.name)) draft[name].path = value

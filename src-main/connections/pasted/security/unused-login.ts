@@ -1,7 +1,7 @@
 // The user must be told if a login was only partly applied. This module reports the users, passwords and mechanisms that a pasted
 // text has for Kafka, but that did not reach the connection.
 // Example: the misspelled `sasl.passwd=…` results in "sasl.passwd (line 2) was not understood, so the login may be incomplete".
-import type { ConnectionDraft, Setting } from '../connection-draft.ts'
+import type { RecognizedSettings, Setting } from '../connection-draft.ts'
 import { findLoginPart, type LoginPart, loginParts, loginWords } from './login-names.ts'
 import { describeSetting } from '../setting-names.ts'
 import type { UnusedSetting } from '../unused-settings.ts'
@@ -22,7 +22,7 @@ export interface LoginEvidence {
 }
 
 /** Adds problems and warnings to the draft. What was not understood is only a warning, because Kafka's tools ignore it too. */
-export function reportUnusedLogin(draft: ConnectionDraft, evidence: LoginEvidence): void {
+export function reportUnusedLogin(draft: RecognizedSettings, evidence: LoginEvidence): void {
   const missingParts = listMissingParts(draft)
   for (const unusedSetting of evidence.unused) reportUnusedSetting(draft, unusedSetting, missingParts, evidence)
   for (const part of missingParts) {
@@ -32,7 +32,7 @@ export function reportUnusedLogin(draft: ConnectionDraft, evidence: LoginEvidenc
 }
 
 function reportUnusedSetting(
-  draft: ConnectionDraft,
+  draft: RecognizedSettings,
   { setting, reason }: UnusedSetting,
   missingParts: readonly LoginPart[],
   { possibleSecrets }: LoginEvidence,
@@ -56,11 +56,11 @@ function reportUnusedSetting(
 }
 
 /** The value of an unknown setting can reach the login through a reference such as `${MY_PASSWORD}`. */
-const hasReachedLogin = ({ value }: Setting, { security, secrets }: ConnectionDraft): boolean =>
+const hasReachedLogin = ({ value }: Setting, { security, secrets }: RecognizedSettings): boolean =>
   value === security.username || value === secrets.password
 
 /** Lists which of user, password and mechanism the connection still lacks. */
-function listMissingParts({ security, secrets, hasLoginModule, jaasSection }: ConnectionDraft): readonly LoginPart[] {
+function listMissingParts({ security, secrets, hasLoginModule, jaasSection }: RecognizedSettings): readonly LoginPart[] {
   // With JAAS, the handler of the login module reports what is missing.
   if (hasLoginModule === true || jaasSection !== undefined) return []
   const values = { user: security.username, password: secrets.password, mechanism: security.mechanism }

@@ -2,7 +2,7 @@
 // JSON or Protobuf. If the user's schema folder has a schema for the topic, that schema is tried. Otherwise, JSON is shown as it is,
 // Protobuf with field numbers instead of names, and Avro in hex, because Avro cannot be read without its schema.
 import { findDecoderInfo, type DecoderName } from '../../../contract/decoders.ts'
-import { decodeCompact, decodeFormatted, detectDecoder, decodePreview, type DecoderChoice } from '../decode.ts'
+import { decodeCompact, decodeFormatted, detectDecoder, decodePreview, type DecoderOrName } from '../decode.ts'
 import { DecodeError, type Decoder } from '../decoder.ts'
 import { extractGluePayload, gluePreviewBytesMax, readGlueEnvelope } from './glue-header.ts'
 import { protobufTree } from '../protobuf/protobuf-tree.ts'
@@ -52,7 +52,7 @@ export function createSchemalessGlueDecoder(
 interface DetectedPayload {
   readonly payload: Uint8Array
   /** `auto` leaves the choice to the general detection, which tries the local decoder first. */
-  readonly choice: DecoderChoice
+  readonly choice: DecoderOrName
   /** Why the format was chosen, shown to the user. Not set for `auto`. */
   readonly reason?: string
 }

@@ -11,7 +11,7 @@ import { framedDecoder, isSchema, type SchemaLookup, type Schemas } from './sche
 import { readSpringFraming } from './spring-header.ts'
 
 /** A topic, and the sources that may have the schemas of its records. */
-export interface TopicSchemas {
+export interface TopicSchemaSources {
   readonly topic: string
   /** The schema registry. */
   readonly schemas?: Schemas | undefined
@@ -29,7 +29,7 @@ const noHeaders: RecordContext['headers'] = []
  * AWS Glue, or from the schema folder.
  */
 export function findSchemaDecoders(
-  sources: TopicSchemas,
+  sources: TopicSchemaSources,
   part: 'key' | 'value' | 'header',
   bytes: Uint8Array,
   context: RecordContext | undefined,
@@ -64,7 +64,7 @@ function findInternalDecoders(topic: string, part: 'key' | 'value', key: Uint8Ar
 
 /** Returns how a key or value seems to refer to a schema in the registry. Undefined if it doesn't, or if no registry is configured. */
 export function detectFraming(
-  sources: TopicSchemas,
+  sources: TopicSchemaSources,
   part: 'key' | 'value' | 'header',
   bytes: Uint8Array,
   context: RecordContext | undefined,
@@ -78,7 +78,7 @@ export function detectFraming(
 
 /** True when the headers name a schema. The bytes may then look like text without being text. */
 export function isNamedInHeaders(
-  { topic, schemas }: TopicSchemas,
+  { topic, schemas }: TopicSchemaSources,
   part: 'key' | 'value' | 'header',
   context: RecordContext | undefined,
 ): boolean {

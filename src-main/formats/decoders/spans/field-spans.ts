@@ -5,7 +5,7 @@ import type { FieldLocation } from '../../../contract/views/records.ts'
 import type { SpanTree } from './span-tree.ts'
 
 /** The fields of a key, value or header, in the text that is shown and in the bytes. */
-export interface PartSpans {
+export interface FieldPositions {
   readonly characters: SpanTree
   readonly bytes: SpanTree
   /** The length of a prefix that was not decoded, such as a schema id. The positions in `bytes` count from the end of that prefix. */
@@ -25,7 +25,7 @@ interface Field {
 }
 
 /** Returns the innermost field that contains the position, or undefined if it is outside all fields. */
-export function fieldAt({ characters, bytes, skipped }: PartSpans, position: FieldPosition): FieldLocation | undefined {
+export function fieldAt({ characters, bytes, skipped }: FieldPositions, position: FieldPosition): FieldLocation | undefined {
   const containsPosition = ({ shown: textSpan, sent: byteSpan }: Field) => {
     // The position after the last character belongs to the field too, because the cursor may be there.
     if ('char' in position) return textSpan.from <= position.char && position.char <= textSpan.to

@@ -1,6 +1,6 @@
 // Classifies one key or value (a "part" of a record) on its own: as JSON, as having a schema id ("framed"), as a broken version of either,
 // or as something else. The classes of a topic's sampled records decide which format is usual for that topic.
-import { afterSpace, openBrace, openBracket } from '../../json/json-bytes.ts'
+import { skipSpace, openBrace, openBracket } from '../../json/json-bytes.ts'
 import { findJsonError, startOfText } from '../../json/json-error.ts'
 import { DecodeError } from '../decoder.ts'
 import type { DecodingChoice, PartDecoding } from '../decoding.ts'
@@ -40,7 +40,7 @@ const jsonStartBytes = 64
  * and JSON that is not UTF-8 may be normal for its topic, so both are `other`.
  */
 function classifyWithoutSchemaId(bytes: Uint8Array): 'json' | 'broken-json' | 'other' {
-  const firstByte = bytes[afterSpace(bytes, startOfText(bytes))]
+  const firstByte = bytes[skipSpace(bytes, startOfText(bytes))]
   if (firstByte !== openBrace && firstByte !== openBracket) return 'other'
   const error = findJsonError(bytes, { allowsLines: true })
   if (error === undefined) return 'json'

@@ -6,7 +6,7 @@ import { formatCount } from '../../../shared/text/numbers.ts'
 import type { RecordContext } from '../../log-record.ts'
 import { readGlueVersion } from '../glue/aws-glue.ts'
 import { DecodeError, type Decoder, type SchemaCheck, SchemaMismatch } from '../decoder.ts'
-import { findSchemaDecoders, detectFraming, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
+import { findSchemaDecoders, detectFraming, hasPlausibleId, type TopicSchemaSources } from '../schemas/find-decoders.ts'
 import { glueKey } from '../schemas/schema-keys.ts'
 import { isSchema, type RegisteredSchema, type SchemaLookup } from '../schemas/schemas.ts'
 
@@ -44,7 +44,11 @@ interface SchemaReference {
  * Checks a part against the schema that it names, or returns undefined if it names none. This fetches no schemas, so the caller must
  * have fetched those of the record. `cachedDecoder` is the decoder of an earlier part with the same schema id, which speeds up the check.
  */
-export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cachedDecoder?: Decoder): FramedPart | undefined {
+export function checkFramedPart(
+  sources: TopicSchemaSources,
+  checked: CheckedPart,
+  cachedDecoder?: Decoder,
+): FramedPart | undefined {
   const reference = findSchemaReference(sources, checked)
   if (reference === undefined) return undefined
   const { name, lookup, isCertain } = reference
@@ -57,7 +61,7 @@ export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cac
 }
 
 /** Returns undefined if the part's schema cannot be compiled. The only decoder on offer is then the fallback that shows hex. */
-function findWorkingDecoder(sources: TopicSchemas, { part, bytes, context }: CheckedPart): Decoder | undefined {
+function findWorkingDecoder(sources: TopicSchemaSources, { part, bytes, context }: CheckedPart): Decoder | undefined {
   const [decoder] = findSchemaDecoders(sources, part, bytes, context)
   return decoder?.name === 'hex' ? undefined : decoder
 }
@@ -90,7 +94,7 @@ const hasLongOrUuidSize = ({ length }: Uint8Array): boolean => length === 8 || l
 
 const lookupWithoutRegistry = (problem: string): SchemaLookup => ({ problem, isRegistered: false })
 
-function findSchemaReference(sources: TopicSchemas, { part, bytes, context }: CheckedPart): SchemaReference | undefined {
+function findSchemaReference(sources: TopicSchemaSources, { part, bytes, context }: CheckedPart): SchemaReference | undefined {
   const { topic, schemas: registry, glue: glueRegistry } = sources
   const glueVersion = readGlueVersion(bytes)
   if (glueVersion !== undefined) {

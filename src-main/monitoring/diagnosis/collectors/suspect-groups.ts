@@ -4,7 +4,7 @@
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { knownRecords } from '../../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { type GroupLag, fallingBehindLagMs as lateWithRareSamplesMs } from '../../../sampling/groups/group-lag.ts'
+import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { recentRebalanceMs } from '../groups/rebalances.ts'
 import { isNotReady } from '../groups/progress.ts'
@@ -42,7 +42,7 @@ function isLate(sampler: Sampler, group: string, { lag, lagMs: oldestRecordAgeMs
   if (oldestRecordAgeMs === null) return true
   // With rare samples, the age is only interpolated, so the limit is higher. A group that is open in the UI is sampled often.
   const isSampledInTurns = isLargeCluster(sampler) && !sampler.onScreen.groups.isOpen(group)
-  return oldestRecordAgeMs >= (isSampledInTurns ? lateWithRareSamplesMs : lateMs)
+  return oldestRecordAgeMs >= (isSampledInTurns ? fallingBehindLagMs : lateMs)
 }
 
 /** Whether the group has rebalanced. In a large cluster, only a rebalance shortly before the group's last sample counts. */

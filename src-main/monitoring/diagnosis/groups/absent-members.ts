@@ -2,7 +2,7 @@
 // requests and connections that the brokers have observed. A `Draft` is a finding for the user, before its final formatting.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
-import type { MemberContext, GroupContext, MemberActivity } from './group-context.ts'
+import type { MemberContext, GroupDiagnosisContext, MemberActivity } from './group-context.ts'
 import { sumWaitingRecords } from './partition-state.ts'
 import type { Draft } from '../finding.ts'
 import { isStreamsMember } from '../libraries.ts'
@@ -28,7 +28,7 @@ const usualSessionMs = 45_000
 export const findSessionEndMs = ({ member }: MemberActivity): number | null =>
   member.sessionTimeoutMs === null ? null : member.lastMs + member.sessionTimeoutMs
 
-export function findAbsentMembers({ members, clientActivity, progress, nowMs }: GroupContext): Absence[] {
+export function findAbsentMembers({ members, clientActivity, progress, nowMs }: GroupDiagnosisContext): Absence[] {
   // `nowMs` is when the group's offsets were sampled. If the client activity is much newer, the computer has been asleep in between, and
   // the members could not send anything.
   if (clientActivity === undefined || clientActivity.asOfMs - nowMs > silentMinMs) return []
@@ -80,14 +80,14 @@ function hasClosedConnections({ client, member, position: findFetchPosition }: M
 }
 
 /** Returns one draft for the members that are gone, and one for those that are silent. */
-export function describeAbsences(context: GroupContext, absences: readonly Absence[]): Draft[] {
+export function describeAbsences(context: GroupDiagnosisContext, absences: readonly Absence[]): Draft[] {
   const hasOtherMembers = absences.length < context.members.length
   const absencesByKind = groupedBy(absences, it => it.how)
   return [...absencesByKind.values()].map(absencesOfKind => describeAbsence(context, absencesOfKind, hasOtherMembers))
 }
 
 /** Describes members that are all absent in the same way. The times in the text are those of the first. */
-function describeAbsence(context: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean): Draft {
+function describeAbsence(context: GroupDiagnosisContext, absences: readonly Absence[], hasOtherMembers: boolean): Draft {
   const { activity, how, sinceMs } = absences[0] as Absence
   const members = absences.map(it => it.consumer)
   const subject = nameOrCount(
@@ -136,7 +136,7 @@ const listPartitionNames = ({ consumer, activity }: Absence): string[] =>
 
 /** Says when the session will expire, and which partitions another member can then take over. */
 function describeHandover(
-  { partitions }: GroupContext,
+  { partitions }: GroupDiagnosisContext,
   absences: readonly Absence[],
   hasOtherMembers: boolean,
   nowMs: number,

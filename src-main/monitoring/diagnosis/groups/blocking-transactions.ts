@@ -1,6 +1,6 @@
 // Reports open transactions that have kept a group's read_committed consumers waiting for too long.
 import type { PartitionState } from './partition-state.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
@@ -13,7 +13,7 @@ const unknownProducerId = -1
 const healthyTransactionMaxMs = checkpointPauseMs
 
 /** Returns the partitions in which an open transaction has kept the group waiting for too long. */
-export function findBlockedPartitions({ partitions, nowMs, progress: groupProgress }: GroupContext): PartitionState[] {
+export function findBlockedPartitions({ partitions, nowMs, progress: groupProgress }: GroupDiagnosisContext): PartitionState[] {
   return partitions.filter(partition => {
     const hasUnknownProducer = partition.openTransaction?.producerId === unknownProducerId
     // If the producer is known, its activity has already been judged: `isBlocking` is false while the transaction is making progress.
@@ -25,7 +25,7 @@ export function findBlockedPartitions({ partitions, nowMs, progress: groupProgre
 }
 
 /** Returns at most one draft of a finding. The diagnosis merges the drafts of all groups that have the same `sharedCause`. */
-export function checkTransactions(context: GroupContext): Draft[] {
+export function checkTransactions(context: GroupDiagnosisContext): Draft[] {
   const partitions = findBlockedPartitions(context)
   const transaction = partitions[0]?.openTransaction
   if (transaction === undefined) return []

@@ -5,14 +5,14 @@ import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { commitJitterFactor, rareCommitIntervalMs } from './trend/keeping-up.ts'
 import { findLastCommitMs, findLongestStallMs } from './partition-state.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import { fetchStatus } from './stalled-partitions.ts'
 import { plainVerdict } from '../finding.ts'
 import { asSentence, formatSeconds } from '../wording.ts'
 import { formatWaiting } from './group-draft.ts'
 
 /** Returns undefined if the current pause is normal. The group must have members, or a consumer that commits without joining. */
-export function judgeCommitPause(context: GroupContext): Verdict | undefined {
+export function judgeCommitPause(context: GroupDiagnosisContext): Verdict | undefined {
   const pauseMs = measurePauseMs(context)
   if (pauseMs < findNormalPauseMs(context)) return undefined
   const { detail, partitions, produceRate } = context
@@ -33,19 +33,19 @@ export function judgeCommitPause(context: GroupContext): Verdict | undefined {
 }
 
 /** Only the time in which records were waiting, and no partition was committed, counts as a pause. */
-function measurePauseMs({ nowMs, partitions }: GroupContext): number {
+function measurePauseMs({ nowMs, partitions }: GroupDiagnosisContext): number {
   const recordsWaitedMs = findLongestStallMs(partitions)
   const sinceLastCommitMs = nowMs - findLastCommitMs(partitions)
   return Math.min(recordsWaitedMs, sinceLastCommitMs)
 }
 
 /** A normal pause is a little longer than the commit interval of the slowest member. One below `rareCommitIntervalMs` is always normal. */
-function findNormalPauseMs({ members }: GroupContext): number {
+function findNormalPauseMs({ members }: GroupDiagnosisContext): number {
   const longestCommitIntervalMs = members.reduce((longest, it) => Math.max(longest, it.commitIntervalMs ?? 0), 0)
   return Math.max(rareCommitIntervalMs, commitJitterFactor * longestCommitIntervalMs)
 }
 
-function explainMissingCommits(context: GroupContext): string {
+function explainMissingCommits(context: GroupDiagnosisContext): string {
   // Without members, the group's consumer is one that commits without joining.
   if (context.members.length === 0) return 'Its consumer is still connected.'
   const statuses = context.members.map(member => fetchStatus(context, member))

@@ -16,7 +16,7 @@ import { checkLag, checkNotReady, verdictWithoutFindings } from './trend/pace.ts
 import { checkDrops } from './dropped-records.ts'
 import { checkShareGroup } from './share-groups.ts'
 import { findLastCommitMs, type PartitionState } from './partition-state.ts'
-import { type MemberContext, type GroupContext, type ContextWithTrend, buildGroupContext } from './group-context.ts'
+import { type MemberContext, type GroupDiagnosisContext, type ContextWithTrend, buildGroupContext } from './group-context.ts'
 import { findMaxPollIntervalMs, findStalledPartitions, describeStuckMembers, checkUnaccepted } from './stalled-partitions.ts'
 import { type Draft, toVerdict, toFindings } from '../finding.ts'
 import { joinSentences } from '../wording.ts'
@@ -78,7 +78,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   return { diagnosis, drafts }
 }
 
-function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
+function findSymptoms(context: GroupDiagnosisContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
   // An absent member cannot commit, so all its partitions with lag are stalled.
   if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waitingRecords > 0) }
   // A static member that has shut down cleanly keeps its partitions until it returns. They don't count as stalled.
@@ -88,7 +88,7 @@ function findSymptoms(context: GroupContext, consumer: MemberContext, absence: A
 }
 
 /** Derives the lag trend and the consume rate. `stoppedCount` is the number of partitions that are stalled or blocked. */
-function judgePace(context: GroupContext, stoppedCount: number) {
+function judgePace(context: GroupDiagnosisContext, stoppedCount: number) {
   const { detail, members, produceRate } = context
   const hasNoConsumer = members.length === 0 && !commitsWithoutMembers(context)
   const hasStopped = hasNoConsumer || stoppedCount > 0
@@ -102,7 +102,7 @@ function judgePace(context: GroupContext, stoppedCount: number) {
 }
 
 /** If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits. */
-function selectTrendSamples(context: GroupContext, hasNoConsumer: boolean, stoppedCount: number): readonly LagTotal[] {
+function selectTrendSamples(context: GroupDiagnosisContext, hasNoConsumer: boolean, stoppedCount: number): readonly LagTotal[] {
   const { partitions, progress, totals: allSamples = [] } = context
   const laggingPartitions = partitions.filter(it => it.waitingRecords > 0)
   const areAllPartitionsStopped = stoppedCount > 0 && stoppedCount >= laggingPartitions.length
@@ -158,7 +158,7 @@ function classifyMember({ consumer, absence, stalled }: MemberSymptoms): MemberD
   return consumer.activity.member.end === null ? 'alive' : 'unknown'
 }
 
-function diagnoseMember({ nowMs }: GroupContext, symptoms: MemberSymptoms): MemberDiagnosis {
+function diagnoseMember({ nowMs }: GroupDiagnosisContext, symptoms: MemberSymptoms): MemberDiagnosis {
   const { consumer, stalled } = symptoms
   const { member, name, activity } = consumer
   const toStalledPartition = ({ topic, partition, nextOffset, stalledMs, waitingRecords }: PartitionState): StalledPartition => ({

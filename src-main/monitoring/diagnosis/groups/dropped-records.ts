@@ -4,8 +4,8 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { DroppedRecords, PartitionInFlight } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { countRunRecords as countRecordsInRange } from '../../../contract/views/in-flight.ts'
-import type { GroupContext } from './group-context.ts'
+import { countRecordsInRange } from '../../../contract/views/in-flight.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatSeconds } from '../wording.ts'
@@ -61,7 +61,7 @@ interface PartitionDrop {
 }
 
 /** Reports recent drops, with one draft of a finding for each of the `dropKinds` that occurred. */
-export function checkDrops(context: GroupContext): Draft[] {
+export function checkDrops(context: GroupDiagnosisContext): Draft[] {
   const drops = listRecentDrops(context)
   const byPartition = groupedBy(drops, it => it.inFlight)
   // If all the drops that a leader remembers are recent, it may have forgotten further recent ones.
@@ -86,7 +86,7 @@ export function checkDrops(context: GroupContext): Draft[] {
 }
 
 /** `droppedWithinMs` is how long a drop counts as recent. */
-function listRecentDrops({ shareGroup }: GroupContext): PartitionDrop[] {
+function listRecentDrops({ shareGroup }: GroupDiagnosisContext): PartitionDrop[] {
   if (shareGroup === undefined) return []
   return shareGroup.partitions.flatMap(inFlight => {
     const recentDrops = inFlight.dropped.filter(drop => drop.agoMs < shareGroup.droppedWithinMs)

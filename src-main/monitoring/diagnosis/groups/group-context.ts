@@ -18,7 +18,7 @@ import { buildCommitter, type Committer } from './commit-interval.ts'
 export type { MemberActivity }
 
 /** The inputs of a group's diagnosis, organized by partition and by member. */
-export interface GroupContext extends GroupInput {
+export interface GroupDiagnosisContext extends GroupInput {
   readonly progress: GroupProgress
   readonly name: string
   readonly nowMs: number
@@ -36,7 +36,7 @@ export interface GroupContext extends GroupInput {
 }
 
 /** The lag's trend is computed once and added to the context, so that no finding contradicts the trend arrow in the UI. */
-export interface ContextWithTrend extends GroupContext, TrendVerdict {}
+export interface ContextWithTrend extends GroupDiagnosisContext, TrendVerdict {}
 
 /** One member of the group. As a `Committer`, it has the partitions that it commits, and its commit interval. */
 export interface MemberContext extends Committer {
@@ -51,7 +51,7 @@ const ratesKnownAfterMs = 5_000
 /** Returns a lookup for the partitions in which an open transaction blocks consumers. It is built only once for each list. */
 const indexOpenTransactions = oncePer((blockedPartitions: readonly HeldPartition[]) => indexByPartition(blockedPartitions))
 
-export function buildGroupContext(rawInput: GroupInput): GroupContext {
+export function buildGroupContext(rawInput: GroupInput): GroupDiagnosisContext {
   const { detail, clientActivity } = rawInput
   const name = detail.summary.group
   const progress = rawInput.progress ?? buildProgress(rawInput)
@@ -124,7 +124,7 @@ export function toOffsetSample({ asOfMs: atMs, summary, partitions }: GroupDetai
 function chooseRates(
   { detail, clientActivity }: GroupInput,
   progress: GroupProgress,
-): Pick<GroupContext, 'consumeRate' | 'produceRate'> {
+): Pick<GroupDiagnosisContext, 'consumeRate' | 'produceRate'> {
   const hasSamplingJustBegun = detail.asOfMs - (progress.startedMs ?? 0) < ratesKnownAfterMs
   const averages = hasSamplingJustBegun && clientActivity ? computeAverageRates(detail, clientActivity) : undefined
   if (averages !== undefined) return { consumeRate: roundRate(averages.consumed), produceRate: roundRate(averages.produced) }

@@ -5,7 +5,7 @@ import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatLag, knownRecords, type Lag, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
 import type { Basis as Severity, Draft, DraftContent } from '../finding.ts'
 import { distinct, joinSentences } from '../wording.ts'
-import type { GroupContext, MemberContext } from './group-context.ts'
+import type { GroupDiagnosisContext, MemberContext } from './group-context.ts'
 import { type PartitionState, sumWaitingRecords } from './partition-state.ts'
 
 /** `waitingRecords` is a partition's lag, or 0 if only transaction markers are left. It is also 0 if the lag is unknown. */
@@ -32,7 +32,7 @@ export function concatenate<Item>(lists: readonly (readonly Item[])[]): Item[] {
 }
 
 /** For example `1,204 records`. This is the total lag that the group's page shows, which may differ from the sum of `waitingRecords`. */
-export const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
+export const describeLag = ({ detail }: GroupDiagnosisContext): string => formatLag(detail.summary.lag, 'sentence')
 
 export const formatRecordRate = (rate: number): string => pluralRate(rate, 'record')
 
@@ -59,7 +59,7 @@ const listedMax = 100
  * Creates a draft about a group. Topics and records are limited to `listedMax`. The list of clients is never shortened, because
  * ranking matches a cause with its effects by client id.
  */
-export function groupDraft({ name: group, partitions }: GroupContext, draft: GroupDraft): Draft {
+export function groupDraft({ name: group, partitions }: GroupDiagnosisContext, draft: GroupDraft): Draft {
   const { members = [], records = [] } = draft
   const topics = draft.topics ?? listAffectedTopics(records, members, partitions)
   const noteIfShortened = ({ length }: readonly unknown[], noun: string) =>

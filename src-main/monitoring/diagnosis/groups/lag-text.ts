@@ -2,7 +2,7 @@
 // offsets hold nothing that a consumer would receive.
 import { formatDuration } from '../../../shared/text/numbers.ts'
 import type { PartitionState } from './partition-state.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import { asSentence, joinSentences, countWithVerb } from '../wording.ts'
 import { formatWaiting } from './group-draft.ts'
 import { formatList } from '../../../shared/text/lists.ts'
@@ -21,13 +21,13 @@ export function describeUnknownLag(partitions: readonly PartitionState[]): strin
 }
 
 /** Explains a lag that remains although no record is waiting. Undefined for any other lag. */
-export function explainEmptyLag({ partitions, waitingRecords }: GroupContext): string | undefined {
+export function explainEmptyLag({ partitions, waitingRecords }: GroupDiagnosisContext): string | undefined {
   const hasLagWithoutRecords = waitingRecords === 0 && partitions.some(it => (it.lag ?? 0) > 0)
   return hasLagWithoutRecords ? 'Its lag consists of transaction markers or aborted records.' : undefined
 }
 
 /** Says how many records are waiting to be consumed, and for how long the oldest one has been. */
-export function describeBacklog(context: GroupContext): string {
+export function describeBacklog(context: GroupDiagnosisContext): string {
   const { detail, partitions, waitingRecords } = context
   if (waitingRecords === 0)
     return joinSentences(

@@ -9,14 +9,14 @@ import type { Verdict } from '../../../contract/views/findings.ts'
 import { commitsWithoutMembers, mayBeBetweenCommits } from './missing-consumers.ts'
 import { describeBacklog } from './lag-text.ts'
 import { findLastCommitMs } from './partition-state.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import { minStallThresholdMs as recentCommitMs } from './stalled-partitions.ts'
 import { plainVerdict } from '../finding.ts'
 import { asSentence } from '../wording.ts'
 import { formatWaiting, formatRecordRate } from './group-draft.ts'
 
 /** Applies if the group has neither members nor a standalone consumer. */
-export function judgeNoConsumers(context: GroupContext): Verdict | undefined {
+export function judgeNoConsumers(context: GroupDiagnosisContext): Verdict | undefined {
   const hasConsumer = context.members.length > 0 || context.hasStandaloneConsumer || commitsWithoutMembers(context)
   if (hasConsumer) return undefined
   const backlogText = describeBacklog(context)
@@ -32,7 +32,7 @@ export function judgeNoConsumers(context: GroupContext): Verdict | undefined {
 }
 
 /** Applies if the group has no members, and a standalone consumer is committing for it. */
-export function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
+export function judgeStandaloneConsumer(context: GroupDiagnosisContext): Verdict | undefined {
   const { consumeRate, members, partitions } = context
   const hasOnlyStandaloneConsumer = members.length === 0 && commitsWithoutMembers(context)
   if (!hasOnlyStandaloneConsumer) return undefined

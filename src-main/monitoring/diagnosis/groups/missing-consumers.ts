@@ -6,7 +6,7 @@
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
 import type { PartitionState } from './partition-state.ts'
-import type { GroupContext, ContextWithTrend } from './group-context.ts'
+import type { GroupDiagnosisContext, ContextWithTrend } from './group-context.ts'
 import { overdueAfterMs, overdueForIntervalMs, minStallThresholdMs } from './stalled-partitions.ts'
 import type { Draft } from '../finding.ts'
 import { nameOrCount, distinct } from '../wording.ts'
@@ -32,13 +32,13 @@ export function checkStopped(context: ContextWithTrend): Draft[] {
 }
 
 /** For a group without members: whether there is evidence of a standalone consumer, and its commits are on time. */
-export function commitsWithoutMembers(context: GroupContext): boolean {
+export function commitsWithoutMembers(context: GroupDiagnosisContext): boolean {
   const { hasStandaloneConsumer: isConsumerSeenByBrokers } = context
   return isConsumerSeenByBrokers ? !isCommitOverdue(context) : hasPolledRecentCommits(context)
 }
 
 /** Whether polling the group's offsets has revealed repeated commits, the last of which was recent. */
-function hasPolledRecentCommits({ detail, nowMs, partitions, progress, unassigned }: GroupContext): boolean {
+function hasPolledRecentCommits({ detail, nowMs, partitions, progress, unassigned }: GroupDiagnosisContext): boolean {
   // A share group has no standalone consumers.
   if (isShareGroup(detail.summary) || progress.commits < commitsProvingConsumer) return false
   const recentWithinMs = overdueForIntervalMs(unassigned.commitIntervalMs)
@@ -49,7 +49,7 @@ function hasPolledRecentCommits({ detail, nowMs, partitions, progress, unassigne
  * For a group without members: whether a standalone consumer cannot be ruled out yet, even without such evidence. A job that commits
  * rarely, such as Flink between two checkpoints, looks the same as an abandoned group until its next commit is overdue.
  */
-export function mayBeBetweenCommits(context: GroupContext): boolean {
+export function mayBeBetweenCommits(context: GroupDiagnosisContext): boolean {
   const { clientActivity, detail, progress } = context
   const wouldBrokersSeeConsumer = clientActivity !== undefined
   if (wouldBrokersSeeConsumer || isShareGroup(detail.summary)) return false
@@ -59,21 +59,21 @@ export function mayBeBetweenCommits(context: GroupContext): boolean {
 }
 
 /** The first member that joins a group sets its protocol type. */
-const hasNeverHadMembers = ({ detail }: GroupContext): boolean => detail.summary.protocolType === ''
+const hasNeverHadMembers = ({ detail }: GroupDiagnosisContext): boolean => detail.summary.protocolType === ''
 
 /**
  * How long records may wait for a standalone consumer's commit, going by its usual commit interval. `unassigned` describes the partitions
  * that no member owns, which in a group without members are all of them.
  */
-const computeStandaloneLimitMs = ({ unassigned }: GroupContext): number => overdueAfterMs(unassigned)
+const computeStandaloneLimitMs = ({ unassigned }: GroupDiagnosisContext): number => overdueAfterMs(unassigned)
 
-function isCommitOverdue(context: GroupContext): boolean {
+function isCommitOverdue(context: GroupDiagnosisContext): boolean {
   const limitMs = computeStandaloneLimitMs(context)
   return context.partitions.some(it => it.stalledMs >= limitMs)
 }
 
 /** Whether a record was recently produced to any of these partitions. */
-const hasRecentRecords = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
+const hasRecentRecords = ({ nowMs }: GroupDiagnosisContext, partitions: readonly PartitionState[]): boolean =>
   partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < topicActiveMs)
 
 function describeStopped(context: ContextWithTrend): Draft {
@@ -93,7 +93,7 @@ function describeStopped(context: ContextWithTrend): Draft {
 }
 
 /** The partitions of a share group that no member is assigned. */
-function findUnassignedInShareGroup({ detail, partitions }: GroupContext): PartitionState[] {
+function findUnassignedInShareGroup({ detail, partitions }: GroupDiagnosisContext): PartitionState[] {
   const assigned = new Map<string, Set<number>>()
   for (const { topic, partitions: numbers } of detail.members.flatMap(it => it.assigned)) {
     const assignedNumbers = assigned.get(topic) ?? new Set()
@@ -104,7 +104,7 @@ function findUnassignedInShareGroup({ detail, partitions }: GroupContext): Parti
 }
 
 /** Reports partitions without a member. Their records must have waited for `minMs`, since a moving partition briefly has none. */
-export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs): Draft[] {
+export function checkUnassigned(context: GroupDiagnosisContext, minMs = unassignedMinMs): Draft[] {
   const { detail, members } = context
   const isAwaitingAssignment = isRebalancing(detail.summary.state) || isNotReady(detail.summary.state)
   if (members.length === 0 || isAwaitingAssignment) return []

@@ -3,7 +3,7 @@
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionState } from './partition-state.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import { minStallThresholdMs } from './stalled-partitions.ts'
 import type { Draft } from '../finding.ts'
 import { groupDraft } from './group-draft.ts'
@@ -13,7 +13,7 @@ const riskyRetentionFraction = 0.9
 /** Brokers check for expired segments every five minutes. This allows for two such checks. */
 const deletionDelayMaxMs = 600_000
 
-export function checkPastEnd(context: GroupContext): Draft[] {
+export function checkPastEnd(context: GroupDiagnosisContext): Draft[] {
   const { pastEnd } = context.detail.summary
   if (pastEnd === null || pastEnd === undefined) return []
   return [
@@ -33,7 +33,7 @@ export function checkPastEnd(context: GroupContext): Draft[] {
 export const describeDeleted = (records: number): string =>
   `${plural(records, 'record')} ${records === 1 ? 'was' : 'were'} deleted before being committed.`
 
-export function checkDeleted(context: GroupContext): Draft[] {
+export function checkDeleted(context: GroupDiagnosisContext): Draft[] {
   const { removed: deletedRecords = 0 } = context.detail.summary
   if (deletedRecords === 0 || context.members.length === 0) return []
   if (isPurgedByStreams(context)) return []
@@ -53,7 +53,7 @@ export function checkDeleted(context: GroupContext): Draft[] {
  * Whether only the repartition topics of a Kafka Streams application have lost records. That is harmless: Streams deletes them itself
  * once it has processed them, and the deletion may be seen here before the commit.
  */
-function isPurgedByStreams({ name, partitions }: GroupContext): boolean {
+function isPurgedByStreams({ name, partitions }: GroupDiagnosisContext): boolean {
   const isRepartitionTopic = ({ topic }: PartitionState) => topic.endsWith('-repartition')
   const isStreamsGroup = partitions.some(it => it.topic.startsWith(`${name}-`) && isRepartitionTopic(it))
   const withDeletedRecords = partitions.filter(it => it.committed !== null && (it.startOffset ?? 0) > it.committed)
@@ -61,7 +61,7 @@ function isPurgedByStreams({ name, partitions }: GroupContext): boolean {
 }
 
 /** Reports the oldest unconsumed record that is close to its retention time. */
-export function checkRetention(context: GroupContext): Draft[] {
+export function checkRetention(context: GroupDiagnosisContext): Draft[] {
   const oldest = findOldestAtRisk(context)
   if (oldest === undefined) return []
   return [
@@ -83,7 +83,7 @@ interface RecordAtRisk {
   readonly retentionMs: number
 }
 
-function findOldestAtRisk(context: GroupContext): RecordAtRisk | undefined {
+function findOldestAtRisk(context: GroupDiagnosisContext): RecordAtRisk | undefined {
   let oldest: RecordAtRisk | undefined
   for (const partition of context.partitions) {
     // `lagMs` is the age of the partition's oldest unconsumed record.

@@ -2,7 +2,7 @@
 // In a draft, `cure` is the suggested fix, and `harmless` says when to ignore it. A `symptom` is hidden if another finding gives its cause.
 // Example: an instance crashes and restarts every minute, while the others keep running. That gives "billing keeps rebalancing."
 import type { Rebalance } from './group-input.ts'
-import type { GroupContext, MemberContext } from './group-context.ts'
+import type { GroupDiagnosisContext, MemberContext } from './group-context.ts'
 import { minStallThresholdMs } from './stalled-partitions.ts'
 import type { Draft } from '../finding.ts'
 import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
@@ -18,7 +18,7 @@ const staysMin = 3
 const calmAfterMinMs = 30_000
 
 /** Detects members that keep joining and leaving, interrupting the others each time. */
-export function checkChurn(context: GroupContext): Draft[] {
+export function checkChurn(context: GroupDiagnosisContext): Draft[] {
   const { nowMs, rebalances = [] } = context
   const recentRebalances = rebalances.filter(it => it.atMs > nowMs - recentRebalanceMs)
   const stays = findShortStays(recentRebalances)
@@ -75,7 +75,7 @@ const interruptsOtherMembers = ({ joined, membersAfter }: Rebalance): boolean =>
   membersAfter === null || membersAfter > joined.length
 
 /** Detects a rebalance that is waiting for a member. In the classic protocol, consumption stops until every member has rejoined. */
-export function checkDelayedRebalance(context: GroupContext): Draft[] {
+export function checkDelayedRebalance(context: GroupDiagnosisContext): Draft[] {
   const { detail, nowMs, progress, members } = context
   // `detail` is the group's current description. `progress` is from the last background poll, and says when the group entered its state.
   // Both must show a rebalance, or `waitedMs` would be the time spent in an earlier state.

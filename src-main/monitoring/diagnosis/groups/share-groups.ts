@@ -9,9 +9,9 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
-import { repeatedDeliveryMin, countRunRecords } from '../../../contract/views/in-flight.ts'
+import { repeatedDeliveryMin, countRecordsInRange } from '../../../contract/views/in-flight.ts'
 import type { ShareGroupActivity } from './group-input.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import { indexByPartition } from './partition-index.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
@@ -32,7 +32,7 @@ export const isAtLimit = ({ startOffset, endOffset, readableEndOffset, recordLoc
 export const isRedelivered = (it: PartitionInFlight): boolean => (it.mostDelivered?.deliveryCount ?? 0) >= repeatedDeliveryMin
 
 /** Finds what keeps a share group from finishing its records, causes first. */
-export function checkShareGroup(context: GroupContext): Draft[] {
+export function checkShareGroup(context: GroupDiagnosisContext): Draft[] {
   const { shareGroup } = context
   if (shareGroup === undefined) return []
   return [
@@ -53,12 +53,12 @@ const isUnfinished = ({ state }: RecordRun): boolean => state !== 'acknowledged'
 
 /** `runs` are the records in flight, as ranges of offsets with the same state. */
 function isMerelyBusy({ runs, recordLocksMax }: PartitionInFlight): boolean {
-  const unfinishedRecords = sum(runs.filter(isUnfinished).map(countRunRecords))
+  const unfinishedRecords = sum(runs.filter(isUnfinished).map(countRecordsInRange))
   return unfinishedRecords > recordLocksMax * unfinishedFractionMax
 }
 
 /** Reports partitions that are at their limit because one member has been holding the record at the start offset. */
-function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
+function checkInFlightLimit(context: GroupDiagnosisContext, { partitions }: ShareGroupActivity): Draft[] {
   const atLimit = partitions.filter(isAtLimit)
   if (atLimit.length === 0) return []
   const findPartition = indexByPartition(context.partitions)
@@ -96,7 +96,7 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
  * Reports members whose locks expire. A rejected acknowledgement counts only together with an expired lock, because
  * acknowledgements are also rejected after a leader change, which is not the member's fault.
  */
-function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroupActivity): Draft[] {
+function checkLocks(context: GroupDiagnosisContext, { lostLocks, partitions }: ShareGroupActivity): Draft[] {
   // Each entry of `lostLocks` counts a member's expired locks and its rejected acknowledgements.
   const byMember = groupedBy(lostLocks, it => it.memberId)
   const lockDuration = formatSeconds(partitions[0]?.lockDurationMs ?? 0)
@@ -126,7 +126,7 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
 }
 
 /** Returns one draft for all partitions with repeatedly delivered records. Its evidence names the most often delivered record. */
-function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
+function checkRedeliveries(context: GroupDiagnosisContext, { partitions }: ShareGroupActivity): Draft[] {
   const redelivered = partitions
     .filter(isRedelivered)
     .flatMap(inFlight => {
@@ -139,7 +139,7 @@ function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActi
   const [mostRedelivered] = redelivered
   if (mostRedelivered === undefined) return []
   const { inFlight, range } = mostRedelivered
-  const isSingleRecord = redelivered.length === 1 && countRunRecords(range) === 1
+  const isSingleRecord = redelivered.length === 1 && countRecordsInRange(range) === 1
   // While the record is acquired, its current delivery is counted but has not failed yet.
   const failedDeliveries = range.state === 'acquired' ? range.deliveryCount - 1 : range.deliveryCount
   const failuresLeft = inFlight.deliveryCountLimit - failedDeliveries

@@ -4,7 +4,7 @@ import { isShareGroup, consumerNames } from '../../../shared/wording/member-name
 import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './trend/lag-trend.ts'
 import { findHighestLag, type PartitionState, sumWaitingRecords } from './partition-state.ts'
-import type { ContextWithTrend, GroupContext } from './group-context.ts'
+import type { ContextWithTrend, GroupDiagnosisContext } from './group-context.ts'
 import { describeLag, type GroupDraft, formatRecordRate } from './group-draft.ts'
 
 /** A partition with at least this share of its member's lag is named instead of the member. */
@@ -63,7 +63,10 @@ function describePace(context: ContextWithTrend): Pick<Slowness, 'sentence' | 'e
   }
 }
 
-function findSlowMember({ members, name, waitingRecords }: GroupContext, mostLagging: PartitionState): Slowness | undefined {
+function findSlowMember(
+  { members, name, waitingRecords }: GroupDiagnosisContext,
+  mostLagging: PartitionState,
+): Slowness | undefined {
   const slowMember = members.find(it => hasMostOfLag(sumWaitingRecords(it.partitions) / waitingRecords, members.length))
   if (slowMember === undefined) return undefined
   const isCausedByOnePartition = mostLagging.waitingRecords >= sumWaitingRecords(slowMember.partitions) * dominantPartitionShare
@@ -78,7 +81,7 @@ function findSlowMember({ members, name, waitingRecords }: GroupContext, mostLag
 }
 
 function findHotPartition(
-  { detail, name, partitions, members, waitingRecords }: GroupContext,
+  { detail, name, partitions, members, waitingRecords }: GroupDiagnosisContext,
   mostLagging: PartitionState,
 ): Slowness | undefined {
   if (!hasMostOfLag(mostLagging.waitingRecords / waitingRecords, partitions.length)) return undefined

@@ -12,7 +12,7 @@ import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { identifyLibrary } from '../libraries.ts'
 import { findHighestLag, sortByHighestLag, type PartitionState } from './partition-state.ts'
 import type { Committer } from './commit-interval.ts'
-import type { MemberContext, GroupContext } from './group-context.ts'
+import type { MemberContext, GroupDiagnosisContext } from './group-context.ts'
 import type { Draft } from '../finding.ts'
 import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { concatenate, groupDraft, formatWaiting, toPartitionPosition, formatPosition } from './group-draft.ts'
@@ -48,7 +48,7 @@ function idleOverdueAfterMs(member: MemberContext): number {
 }
 
 /** Returns the partitions whose commit is overdue, highest lag first. */
-export function findStalledPartitions(context: GroupContext, member: MemberContext): PartitionState[] {
+export function findStalledPartitions(context: GroupDiagnosisContext, member: MemberContext): PartitionState[] {
   const hasStoppedFetching = fetchStatus(context, member) === 'stopped'
   const limitMs = hasStoppedFetching ? idleOverdueAfterMs(member) : overdueAfterMs(member)
   // This is true if the member has recently committed a part of a backlog, in any of its partitions.
@@ -81,7 +81,10 @@ function keepsRefetching({ activity }: MemberContext, partition: PartitionState)
 const isHeldByTransaction = (partition: PartitionState): boolean => partition.openTransaction !== undefined
 
 /** Ongoing fetches don't prove progress: some clients prefetch thousands of records while the application is blocked. */
-export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: MemberContext): 'active' | 'stopped' | 'unknown' {
+export function fetchStatus(
+  { nowMs }: GroupDiagnosisContext,
+  { partitions, activity }: MemberContext,
+): 'active' | 'stopped' | 'unknown' {
   if (activity === undefined) return 'unknown'
   let lastFetchMs: number | undefined
   for (const partition of partitions) {
@@ -106,7 +109,7 @@ interface StuckMember {
 }
 
 /** Reports all stuck members in one finding. Its level is only `risk`, because a paused consumer looks just like a blocked one. */
-export function describeStuckMembers(context: GroupContext, stuckMembers: readonly StuckMember[]): Draft[] {
+export function describeStuckMembers(context: GroupDiagnosisContext, stuckMembers: readonly StuckMember[]): Draft[] {
   const [firstStuck] = stuckMembers
   if (firstStuck === undefined) return []
   const stalled = sortByHighestLag(concatenate(stuckMembers.map(it => it.stalled)))
@@ -143,7 +146,7 @@ function formatPositions(positions: readonly PartitionPosition[]): string {
   return `${shown.join(', ')} and ${formatCount(positions.length - shown.length)} more`
 }
 
-function describeLiveness(context: GroupContext, consumer: MemberContext): string {
+function describeLiveness(context: GroupDiagnosisContext, consumer: MemberContext): string {
   if (consumer.activity === undefined) return 'The consumer may be blocked, or may have exited without leaving the group.'
   return `Heartbeats continue${fetchStatus(context, consumer) === 'stopped' ? ', but fetching has stopped' : ''}.`
 }
@@ -152,7 +155,7 @@ function describeLiveness(context: GroupContext, consumer: MemberContext): strin
  * Reports a record that no member of a share group has accepted for too long. A member may hold a record for the lock duration, so
  * the limit is at least that long. The lock duration is known only for the brokers that this app runs.
  */
-export function checkUnaccepted(context: GroupContext): Draft[] {
+export function checkUnaccepted(context: GroupDiagnosisContext): Draft[] {
   if (!isShareGroup(context.detail.summary) || context.members.length === 0) return []
   const lockMs = context.shareGroup?.partitions[0]?.lockDurationMs
   // No member of a share group owns a partition, so `unassigned` covers all of them.

@@ -4,24 +4,25 @@
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
-import type { GroupContext } from './group-context.ts'
+import type { GroupDiagnosisContext } from './group-context.ts'
 import { plainVerdict } from '../finding.ts'
 import { joinSentences } from '../wording.ts'
 
 /** Applies if the group has committed offsets, but the lag of every partition is unknown. */
-export function judgeUnreadableEndOffsets({ partitions }: GroupContext): Verdict | undefined {
+export function judgeUnreadableEndOffsets({ partitions }: GroupDiagnosisContext): Verdict | undefined {
   const isAnyLagKnown = partitions.some(it => it.lag !== null)
   if (!hasCommittedOffsets(partitions) || isAnyLagKnown) return undefined
   return plainVerdict('warn', 'The lag is unknown.', 'The end offsets could not be read.')
 }
 
-const hasCommittedOffsets = (partitions: GroupContext['partitions']): boolean => partitions.some(it => it.committed !== null)
+const hasCommittedOffsets = (partitions: GroupDiagnosisContext['partitions']): boolean =>
+  partitions.some(it => it.committed !== null)
 
 /** The protocol types of groups that consume records. The type is empty if the group never had a member. */
 const consumingProtocolTypes = ['', 'consumer', 'streams']
 
 /** Applies if the group has no committed offset in any partition. */
-export function judgeNoOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
+export function judgeNoOffsets({ detail: { summary }, partitions, members }: GroupDiagnosisContext): Verdict | undefined {
   if (hasCommittedOffsets(partitions)) return undefined
   const hasMembers = members.length > 0
   const connectedText = `${plural(members.length, 'member')} ${members.length === 1 ? 'is' : 'are'} connected`

@@ -3,7 +3,7 @@
 // Example: the partition is assigned to a member of `billing`, which then sends OffsetFetch and is told offset 40.
 // An *ownership* is a period in which the partition was assigned to a member.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { Author as ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
+import type { ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
 import type { Ownership } from '../../../../broker-core/traffic/groups/members.ts'
 import type { OffsetFetch, ObservedGroupMember, PartitionTraffic } from './partition-traffic.ts'
 

@@ -4,7 +4,7 @@
 // offset, and right afterwards a connection of the same client begins to fetch there. For example, a member of `billing` is told
 // offset 40, and 100 ms later a connection fetches from offset 40. Such a connection is a *candidate* for that start.
 // A `fetcher` is a Fetch connection. A broker's *incarnation* lasts from its start until it stops.
-import type { Author as ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
+import type { ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
 import type { ApplicationModel } from '../../applications/application-model.ts'
 import { hasDefaultClientId } from '../../applications/client-ids.ts'
 import { noCommittedOffset } from '../commit-series.ts'

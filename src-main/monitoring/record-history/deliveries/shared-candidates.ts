@@ -5,7 +5,7 @@
 // - If one is in `billing` and the other in `shipping`, each group has one of the connections. Both consumers keep both candidates.
 // A consumer is dropped if neither rule applies. A consumer with a single candidate of its own is kept by the first rule.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { Author as ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
+import type { ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
 import type { FetchConnection } from './partition-traffic.ts'
 
 /** A consumer, which claims that one of the candidates is its connection. */

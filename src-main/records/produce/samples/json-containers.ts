@@ -2,7 +2,7 @@
 // their values. Example: { items: { type: 'integer' }, minItems: 2, uniqueItems: true } → [1, 2].
 // All of the given schemas apply to the value. `listKeywordValues(schemas, 'minItems')` lists that keyword from each schema that has it.
 import type { Schema } from '@cfworker/json-schema'
-import type { JsonSchemaNode as Node } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
+import type { JsonSchemaNode } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
 import { isObject } from '../../../shared/json/is-object.ts'
 import { countPrefixItems, findItemSchemas, findPropertySchemas } from './json-keywords.ts'
 import { listKeywordValues } from './json-scalars.ts'
@@ -20,8 +20,8 @@ export interface SampleField {
 
 export interface NestedSampler {
   /** Creates a value that matches all schemas. Undefined if none was found. */
-  create(nodes: readonly Node[], field: SampleField): unknown
-  isValid(value: unknown, nodes: readonly Node[]): boolean
+  create(nodes: readonly JsonSchemaNode[], field: SampleField): unknown
+  isValid(value: unknown, nodes: readonly JsonSchemaNode[]): boolean
 }
 
 /** Returns undefined if too few valid items were found, or if an example should leave the array out. */
@@ -60,7 +60,7 @@ export function createArraySample(
 const containsItemsMax = 50_000
 
 /** Returns one schema for each item that `contains` and `minContains` require. */
-const listContainsSchemas = (schemas: readonly Schema[]): Node[] =>
+const listContainsSchemas = (schemas: readonly Schema[]): JsonSchemaNode[] =>
   schemas.flatMap(({ contains, minContains = 1 }) =>
     contains === undefined ? [] : Array.from({ length: Math.min(minContains, containsItemsMax) }, () => contains),
   )
@@ -86,7 +86,7 @@ const findUpperLimit = (schemas: readonly Schema[], keyword: 'maxItems' | 'maxPr
 
 function createDistinctItem(
   sampler: NestedSampler,
-  nodes: readonly Node[],
+  nodes: readonly JsonSchemaNode[],
   field: SampleField,
   earlierItems: readonly unknown[],
 ): unknown {
@@ -165,7 +165,7 @@ function addEntries(
   const patterns = listKeywordValues(schemas, 'patternProperties').flatMap(Object.keys)
   while (members.size < size) {
     const pattern = values.pick(patterns)
-    const keySchemas: Node[] = [
+    const keySchemas: JsonSchemaNode[] = [
       { type: 'string', not: { enum: [...members.keys()] } },
       ...listKeywordValues(schemas, 'propertyNames'),
     ]

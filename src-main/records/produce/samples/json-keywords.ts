@@ -2,25 +2,28 @@
 // Example: { allOf: [{ type: 'number' }, { type: 'integer', minimum: 1 }] } is three schemas, which allow only the type `integer`.
 import type { Schema } from '@cfworker/json-schema'
 import { isObject } from '../../../shared/json/is-object.ts'
-import type { JsonSchemaNode as Node, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
+import type { JsonSchemaNode, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
 import { listKeywordValues } from './json-scalars.ts'
 
 export interface FlatSchemas {
   /** The schemas that all apply, including those that `$ref` and `allOf` name. */
   readonly schemas: readonly Schema[]
   /** Identifies each `$ref` that was followed. If the same one appears again for a nested value, the schema is recursive. */
-  readonly references: readonly Node[]
+  readonly references: readonly JsonSchemaNode[]
 }
 
 /**
  * Expands `$ref` and `allOf` into a flat list. Returns undefined if one of the schemas is `false`, which allows no value. Throws
  * an Error for a reference that cannot be followed.
  */
-export function flattenSchemas(nodes: readonly Node[], schemasByUri: ResolvedJsonSchema['parts']): FlatSchemas | undefined {
+export function flattenSchemas(
+  nodes: readonly JsonSchemaNode[],
+  schemasByUri: ResolvedJsonSchema['parts'],
+): FlatSchemas | undefined {
   const schemas = new Set<Schema>()
-  const references = new Set<Node>()
+  const references = new Set<JsonSchemaNode>()
   // Adds a schema and all that it includes. Returns false if they allow no value. `isInherited` is true within an `allOf`.
-  const add = (node: Node, { isInherited }: { readonly isInherited: boolean }): boolean => {
+  const add = (node: JsonSchemaNode, { isInherited }: { readonly isInherited: boolean }): boolean => {
     if (typeof node === 'boolean') return node
     if (schemas.has(node)) return true
     if (node['$dynamicRef'] !== undefined) throw new Error('the schema contains $dynamicRef, which is not supported')
@@ -80,23 +83,24 @@ function suggestType(schemas: readonly Schema[]): string {
 }
 
 /** Returns the schemas that apply to the property with this name. */
-export const findPropertySchemas = (schemas: readonly Schema[], name: string): Node[] =>
+export const findPropertySchemas = (schemas: readonly Schema[], name: string): JsonSchemaNode[] =>
   schemas.flatMap(({ properties = {}, patternProperties = {}, additionalProperties = true }) => {
-    const namedSchemas = Object.hasOwn(properties, name) ? [properties[name] as Node] : []
+    const namedSchemas = Object.hasOwn(properties, name) ? [properties[name] as JsonSchemaNode] : []
     const matchingPatterns = Object.keys(patternProperties).filter(pattern => new RegExp(pattern, 'u').test(name))
     return namedSchemas.length + matchingPatterns.length > 0
-      ? [...namedSchemas, ...matchingPatterns.map(pattern => patternProperties[pattern] as Node)]
+      ? [...namedSchemas, ...matchingPatterns.map(pattern => patternProperties[pattern] as JsonSchemaNode)]
       : [additionalProperties]
   })
 
 /** Returns the schemas of a tuple's leading items. Older drafts write them as an array in `items`. */
-const listPrefixItems = ({ prefixItems, items }: Schema): readonly Node[] => prefixItems ?? (Array.isArray(items) ? items : [])
+const listPrefixItems = ({ prefixItems, items }: Schema): readonly JsonSchemaNode[] =>
+  prefixItems ?? (Array.isArray(items) ? items : [])
 
 export const countPrefixItems = (schemas: readonly Schema[]): number =>
   Math.max(0, ...schemas.map(schema => listPrefixItems(schema).length))
 
 /** Returns the schemas that apply to the array item at this index. */
-export const findItemSchemas = (schemas: readonly Schema[], index: number): Node[] =>
+export const findItemSchemas = (schemas: readonly Schema[], index: number): JsonSchemaNode[] =>
   schemas.flatMap(schema => {
     // The schema for the items after the prefix is `items`, or `additionalItems` in older drafts.
     const remainingItems = Array.isArray(schema.items) ? schema.additionalItems : schema.items
@@ -108,11 +112,15 @@ export const findItemSchemas = (schemas: readonly Schema[], index: number): Node
  * For example, `dependentRequired: { card: ['cvv'] }` gives `{ required: ['cvv'] }` if the value has a `card`.
  * `matches` tests the value against a schema.
  */
-export function findConditionalSchemas(schema: Schema, value: unknown, matches: (node: Node) => boolean): Node[] {
-  let branch: Node | undefined
+export function findConditionalSchemas(
+  schema: Schema,
+  value: unknown,
+  matches: (node: JsonSchemaNode) => boolean,
+): JsonSchemaNode[] {
+  let branch: JsonSchemaNode | undefined
   if (schema.if !== undefined) branch = matches(schema.if) ? schema.then : schema.else
   const dependents = [schema.dependencies, schema.dependentRequired, schema.dependentSchemas]
-    .flatMap(byName => Object.entries<Node | string[]>(byName ?? {}))
+    .flatMap(byName => Object.entries<JsonSchemaNode | string[]>(byName ?? {}))
     .filter(([name]) => isObject(value) && Object.hasOwn(value, name))
     .map(([_name, dependent]) => (Array.isArray(dependent) ? { required: dependent } : dependent))
   return branch === undefined ? dependents : [branch, ...dependents]

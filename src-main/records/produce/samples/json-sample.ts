@@ -7,8 +7,8 @@
 import { validate, type Schema } from '@cfworker/json-schema'
 import { seededRandom } from '../../../base/random.ts'
 import { formatErrorPath } from '../../../formats/decoders/decoder.ts'
-import type { JsonSchemaNode as Node, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
-import { createArraySample, createObjectSample, type NestedSampler, type SampleField as Field } from './json-containers.ts'
+import type { JsonSchemaNode, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
+import { createArraySample, createObjectSample, type NestedSampler, type SampleField } from './json-containers.ts'
 import { findConditionalSchemas, flattenSchemas, listSuppliedValues, listTypes } from './json-keywords.ts'
 import { listKeywordValues, createNumber, createString } from './json-scalars.ts'
 import { infiniteRecursionReason, Nesting } from './nesting.ts'
@@ -30,7 +30,7 @@ export function createJsonSample(schema: ResolvedJsonSchema, values: SampleValue
 /** Returns the reason why a value does not match, or undefined if it does. */
 export function findViolation(
   value: unknown,
-  node: Node,
+  node: JsonSchemaNode,
   { draft, parts: schemasByUri }: ResolvedJsonSchema,
 ): string | undefined {
   try {
@@ -46,7 +46,7 @@ interface Constraints {
   /** All of these apply to the value. */
   readonly schemas: readonly Schema[]
   /** The `oneOf` and `anyOf` lists from which an alternative has been added to `schemas`. */
-  readonly decidedAlternatives: readonly (readonly Node[])[]
+  readonly decidedAlternatives: readonly (readonly JsonSchemaNode[])[]
   /** The schemas whose conditional requirements have been added to `schemas`. */
   readonly appliedConditions: readonly Schema[]
   /** The invalid candidate that triggered a condition, such as { card }. The next candidate keeps its properties where possible. */
@@ -80,7 +80,7 @@ class JsonSampler implements NestedSampler {
   }
 
   /** Creates a value that matches all schemas. Undefined if none was found. */
-  create(nodes: readonly Node[], field: Field): unknown {
+  create(nodes: readonly JsonSchemaNode[], field: SampleField): unknown {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       const attemptField = attempt === 0 ? field : { ...field, values: this.#randomValues }
       const isLastAttempt = attempt === attemptsMax - 1
@@ -98,20 +98,20 @@ class JsonSampler implements NestedSampler {
     return undefined
   }
 
-  isValid(value: unknown, nodes: readonly Node[]): boolean {
+  isValid(value: unknown, nodes: readonly JsonSchemaNode[]): boolean {
     return this.#findViolation(value, nodes) === undefined
   }
 
-  #countCandidate(field: Field): void {
+  #countCandidate(field: SampleField): void {
     this.#candidateCount += 1
     if (this.#candidateCount > candidatesMax) throw new Error(this.#describeFailure(field, 'Its constraints are too complex.'))
   }
 
-  #describeFailure({ path }: Field, reason: string): string {
+  #describeFailure({ path }: SampleField, reason: string): string {
     return `no valid value was found${path.length === 0 ? '' : ` for field ${formatErrorPath(path)}`}. ${reason}`
   }
 
-  #findViolation(value: unknown, nodes: readonly Node[]): string | undefined {
+  #findViolation(value: unknown, nodes: readonly JsonSchemaNode[]): string | undefined {
     return nodes.map(node => findViolation(value, node, this.#schema)).find(violation => violation !== undefined)
   }
 
@@ -121,8 +121,8 @@ class JsonSampler implements NestedSampler {
    */
   *#addSchemasAndGenerate(
     constraints: Constraints,
-    nodes: readonly Node[],
-    field: Field,
+    nodes: readonly JsonSchemaNode[],
+    field: SampleField,
     isLastAttempt = false,
   ): Generator<unknown, void> {
     const flattened = flattenSchemas(nodes, this.#schema.parts)
@@ -149,12 +149,16 @@ class JsonSampler implements NestedSampler {
   }
 
   /** Yields the candidates. Each `oneOf` and `anyOf` is decided first, one at a time, unless an `enum` lists the values. */
-  *#chooseAlternativesAndGenerate(constraints: Constraints, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
+  *#chooseAlternativesAndGenerate(
+    constraints: Constraints,
+    field: SampleField,
+    isLastAttempt: boolean,
+  ): Generator<unknown, void> {
     const { schemas, decidedAlternatives } = constraints
     const alternativeLists = [...listKeywordValues(schemas, 'oneOf'), ...listKeywordValues(schemas, 'anyOf')]
     const alternatives = alternativeLists.find(list => !decidedAlternatives.includes(list))
     if (alternatives !== undefined && listKeywordValues(schemas, 'enum').length === 0) {
-      const isNull = (node: Node) => typeof node === 'object' && node.type === 'null'
+      const isNull = (node: JsonSchemaNode) => typeof node === 'object' && node.type === 'null'
       const alternativeField = { ...field, isOptional: field.isOptional || alternatives.some(isNull) }
       for (const node of orderAlternatives(alternatives, isNull, field.values))
         yield* this.#addSchemasAndGenerate(
@@ -172,7 +176,7 @@ class JsonSampler implements NestedSampler {
   }
 
   /** Yields the constants that the constraints allow, or else one value of each allowed type. */
-  *#generateForEachType(constraints: Constraints, field: Field): Generator<unknown, void> {
+  *#generateForEachType(constraints: Constraints, field: SampleField): Generator<unknown, void> {
     const { schemas } = constraints
     const constants = listConstants(schemas)
     if (constants !== undefined) return yield* this.#orderConstants(constants, schemas, field.values)
@@ -190,9 +194,9 @@ class JsonSampler implements NestedSampler {
   }
 
   /** If a value breaks an `if` or a dependency, yields candidates that also have the schemas that those conditions require. */
-  *#repairConditions(value: unknown, constraints: Constraints, field: Field): Generator<unknown, void> {
+  *#repairConditions(value: unknown, constraints: Constraints, field: SampleField): Generator<unknown, void> {
     const { schemas, appliedConditions } = constraints
-    const matches = (node: Node) => this.isValid(value, [node])
+    const matches = (node: JsonSchemaNode) => this.isValid(value, [node])
     const meetsConditions = (schema: Schema) => findConditionalSchemas(schema, value, matches).every(matches)
     const violatedSchemas = schemas
       .filter(schema => !appliedConditions.includes(schema))
@@ -216,7 +220,7 @@ class JsonSampler implements NestedSampler {
   }
 
   /** Undefined if no such value was found, or if an optional one is left out because the sample is large enough. */
-  #createOfType(type: string, constraints: Constraints, field: Field): unknown {
+  #createOfType(type: string, constraints: Constraints, field: SampleField): unknown {
     const { name, values } = field
     switch (type) {
       case 'null':

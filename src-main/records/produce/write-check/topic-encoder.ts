@@ -12,7 +12,7 @@ import type { PartEncoding } from '../../../contract/views/records.ts'
 import { findDecoderInfo } from '../../../contract/decoders.ts'
 import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.ts'
 import { hasControlBytes } from '../../../formats/decoders/text.ts'
-import { type EncodedRecord, withEnvelopeHeaders } from '../encode-record.ts'
+import { type SerializedRecord, withEnvelopeHeaders } from '../encode-record.ts'
 import type { EncoderSources } from '../part-encoders.ts'
 import { listEncodingTiers, schemalessEncodings } from './candidate-encodings.ts'
 import { EncodingLoader, findEncodingTypeName, type LoadedEncoding } from './encoding-loader.ts'
@@ -20,7 +20,7 @@ import { ExportedEnvelopes } from './exported-envelopes.ts'
 import type { TopicUsage } from './topic-usage.ts'
 
 /** A record whose key and value may be decoded text. */
-export interface TextRecord extends EncodedRecord {
+export interface TextRecord extends SerializedRecord {
   /** The envelopes of the key and the value, as JSON, if the record comes from an export that stored them. */
   readonly envelopes?: Readonly<Record<'key' | 'value', string | undefined>>
 }

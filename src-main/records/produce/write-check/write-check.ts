@@ -9,7 +9,7 @@ import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts
 import { recordParts } from '../../../formats/decoders/schemas/schema-ids.ts'
 import { rejectForRules, type WriteRule } from '../../../formats/decoders/schemas/schema-rules.ts'
 import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
-import type { EncodedRecord, PartEncoders } from '../encode-record.ts'
+import type { SerializedRecord, PartEncoders } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
 import { FormatCheck, type FormatCheckOptions } from './format-check.ts'
 import type { WrittenBytes } from './part-format.ts'
@@ -78,7 +78,7 @@ export class WriteCheck {
    * because the serializer that encoded the record has then executed it.
    * `origin` is the topic and registry to which the record's schema ids refer. It is given only for a record that is being copied.
    */
-  async admit(record: EncodedRecord, origin: RecordOrigin = this.#topicUsage.origin): Promise<void> {
+  async admit(record: SerializedRecord, origin: RecordOrigin = this.#topicUsage.origin): Promise<void> {
     if (!this.mayReject) return
     for (const part of recordParts) {
       if (record[part] === null) continue
@@ -91,7 +91,7 @@ export class WriteCheck {
   }
 
   /** Compares the records with a sample of the topic and with its subjects. Returns at most one warning for keys and one for values. */
-  async findWarnings(allRecords: readonly EncodedRecord[], options: FormatCheckOptions = {}): Promise<WriteWarning[]> {
+  async findWarnings(allRecords: readonly SerializedRecord[], options: FormatCheckOptions = {}): Promise<WriteWarning[]> {
     const records = allRecords.slice(0, checkedRecordsMax).map(toBytes)
     return records.length === 0 ? [] : await this.#formatCheck.findWarnings(records, options)
   }
@@ -104,14 +104,14 @@ export class WriteCheck {
 }
 
 /** Converts a record to the form that decoders take. */
-export const toBytes = ({ key, value, headers }: EncodedRecord): WrittenBytes => ({
+export const toBytes = ({ key, value, headers }: SerializedRecord): WrittenBytes => ({
   key,
   value,
   headers: headers.map(header => ({ name: header.key, value: header.value })),
 })
 
 /** The reverse of `toBytes`. The two forms differ only in what they call the name of a header. */
-export const toEncodedRecord = ({ key, value, headers }: WrittenBytes): EncodedRecord => ({
+export const toEncodedRecord = ({ key, value, headers }: WrittenBytes): SerializedRecord => ({
   key,
   value,
   headers: headers.map(header => ({ key: header.name, value: header.value })),
@@ -133,7 +133,7 @@ const hasRules = ({ subjectSchema, recentSchema }: PartRules): boolean =>
 const mayHaveRules = (rules: PartRules): boolean => hasRules(rules) || rules.lookupProblem !== undefined
 
 /** If the rules could not be read, plain text is rejected: no serializer has processed it, so it would skip any rule that exists. */
-function rejectPlainTextIfRulesAreUnknown({ lookupProblem }: PartRules, part: Part, record: EncodedRecord): void {
+function rejectPlainTextIfRulesAreUnknown({ lookupProblem }: PartRules, part: Part, record: SerializedRecord): void {
   if (lookupProblem === undefined || !isPlainText(part, record)) return
   throw new FailureError({
     code: 'UNREACHABLE',
@@ -161,7 +161,7 @@ function findBindingSchema(
 }
 
 /** Text is not plain if a header names its schema, because a serializer has then written it. */
-const isPlainText = (part: Part, record: EncodedRecord): boolean =>
+const isPlainText = (part: Part, record: SerializedRecord): boolean =>
   decodeIfText(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
 /** Returns the schema that the record's key or value names, if it can be loaded. */

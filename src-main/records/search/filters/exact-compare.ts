@@ -109,8 +109,8 @@ const containsWhenReformatted = (json: string, operand: string): boolean =>
 /** Compares two decimal numbers: negative, zero or positive. Undefined when one of them cannot be compared exactly. */
 export function compareDecimals(left: string, right: string): number | undefined {
   if (shortDecimalPattern.test(left) && shortDecimalPattern.test(right)) return Math.sign(Number(left) - Number(right))
-  const a = decimalOf(left)
-  const b = decimalOf(right)
+  const a = parseExactDecimal(left)
+  const b = parseExactDecimal(right)
   if (a === undefined || b === undefined) return undefined
   const scale = Math.max(a.scale, b.scale)
   const difference = a.digits * 10n ** BigInt(scale - a.scale) - b.digits * 10n ** BigInt(scale - b.scale)
@@ -135,7 +135,7 @@ export function formatExactDecimal({ digits, scale }: Decimal): string {
 }
 
 /** Returns undefined if the text is not a number, or has an extreme exponent. */
-export function decimalOf(text: string): Decimal | undefined {
+export function parseExactDecimal(text: string): Decimal | undefined {
   const match = decimalPattern.exec(text)
   if (match === null) return undefined
   const [, sign, whole, fraction = '', exponent = '0'] = match

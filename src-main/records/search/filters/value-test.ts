@@ -9,7 +9,7 @@ import { parseEndTime, parseTime, type ParsedTime } from '../../../shared/time/p
 import type { RecordField } from '../../../shared/fields/record-field.ts'
 import { createNormalizer } from '../../../shared/text/text-search.ts'
 import { minuteMs } from '../../../shared/time/time-units.ts'
-import { decimalOf, compareDecimals, losesDigits } from './exact-compare.ts'
+import { parseExactDecimal, compareDecimals, losesDigits } from './exact-compare.ts'
 import { compileRegex } from './text-filter.ts'
 
 export interface QuerySettings {
@@ -123,7 +123,7 @@ export function createTimeReader(field: RecordField, { timeZone }: QuerySettings
  * Undefined if the operand is not a number.
  */
 function compileNumberOrder(operand: string): ((number: string | number) => number | undefined) | undefined {
-  if (decimalOf(operand) === undefined) return undefined
+  if (parseExactDecimal(operand) === undefined) return undefined
   // Doubles are compared directly if the operand is certain to fit into one. Otherwise, the decimal digits are compared.
   const hasExponent = /e/i.test(operand)
   const exactDouble = losesDigits(operand) || hasExponent ? undefined : Number(operand)

@@ -5,7 +5,7 @@
 // Decoding can reveal text that the raw bytes lack: the bytes 00 00 00 2a may be shown as `42`. A record is called "plain" if that cannot
 // happen for the text being searched. If the text is missing from the bytes, the record is therefore ruled out only if it is plain.
 import type { RecordCursor } from '../../../../broker-core/kafka/records/record-reader.ts'
-import { afterScalar, afterSpace, backslash, colon, quote, readField } from '../../../formats/json/json-bytes.ts'
+import { afterScalar, skipSpace, backslash, colon, quote, readField } from '../../../formats/json/json-bytes.ts'
 import { frequentTextSearch, type Needle, needleSearch, type SegmentCache } from './needle-search.ts'
 import { compilePlainRecordTest } from './plain-records.ts'
 import { listFlattenedPaths } from '../record-field.ts'
@@ -138,11 +138,11 @@ function mayMemberPass(bytes: Uint8Array, nameEnd: number, { passes, needsDigits
   // In JSON that is embedded in a string, a name ends with an escaped quote. Its value cannot be tested here, so the record passes.
   if (bytes[nameEnd] === backslash) return true
   if (bytes[nameEnd] !== quote) return false
-  const colonAt = afterSpace(bytes, nameEnd + 1)
+  const colonAt = skipSpace(bytes, nameEnd + 1)
   if (bytes[colonAt] !== colon) return false
   // For a path such as `items[0]`, the value to test lies inside the member, so the record passes.
   if (!endsPath) return true
-  const from = afterSpace(bytes, colonAt + 1)
+  const from = skipSpace(bytes, colonAt + 1)
   const to = afterScalar(bytes, from)
   // An object or an array is not examined, so it passes too.
   const isScalar = to >= 0

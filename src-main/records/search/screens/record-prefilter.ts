@@ -10,7 +10,7 @@ import type { FetchedChunk } from '../../../../broker-core/client/reading/read-r
 import type { RecordCursor } from '../../../../broker-core/kafka/records/record-reader.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
 import type { BatchReadOptions } from '../../reading/batch-records.ts'
-import { timeBoundsOf, type TimeRange } from '../../reading/time-range.ts'
+import { timeBoundsOf, type RequestedTimeRange } from '../../reading/time-range.ts'
 import { compileScreen, type ScreenCheck } from './compile-screen.ts'
 import type { CountingFilter } from '../filters/counting-filter.ts'
 import { CursorRecord, isWellFormed } from '../cursor-record.ts'
@@ -19,7 +19,7 @@ import type { SegmentCache } from './needle-search.ts'
 
 interface PrefilterOptions {
   readonly filter: CountingFilter
-  readonly range: TimeRange
+  readonly range: RequestedTimeRange
   /** How many of the first records `fieldWatch` needs. 0 also turns off the sample for `queryWatch`. */
   readonly sampledRecords?: number
 }

@@ -1,5 +1,5 @@
 // Recognizes the envelope that Kafka Connect's `JsonConverter` writes around a value, and locates its payload.
-import { afterBlanks, afterValue, closeBrace, comma, openBrace } from '../../../formats/json/json-bytes.ts'
+import { skipSpaceInline, afterValue, closeBrace, comma, openBrace } from '../../../formats/json/json-bytes.ts'
 import { parseConnectSchema } from '../survey/connect-schemas.ts'
 import type { JsonType } from '../survey/json-schemas.ts'
 import { invalidJson, findValue, hasBytesAt } from './json-positions.ts'
@@ -21,7 +21,7 @@ interface ConnectEnvelope {
 export function findEnvelope(bytes: Buffer, from: number): ConnectEnvelope | undefined {
   if (bytes[from] !== openBrace) return undefined
   // The object must have exactly these two members, in either order.
-  const firstAt = afterBlanks(bytes, from + 1)
+  const firstAt = skipSpaceInline(bytes, from + 1)
   const isSchemaFirst = hasBytesAt(bytes, firstAt, schemaName)
   const first = locateMember(bytes, firstAt, isSchemaFirst ? schemaName : payloadName, comma)
   if (first === undefined) return undefined
@@ -59,6 +59,6 @@ function locateMember(bytes: Buffer, at: number, name: Buffer, separator: number
   if (start === invalidJson) return undefined
   const end = afterValue(bytes, start)
   if (end === invalidJson) return undefined
-  const separatorAt = afterBlanks(bytes, end)
-  return bytes[separatorAt] === separator ? { start, end, afterSeparator: afterBlanks(bytes, separatorAt + 1) } : undefined
+  const separatorAt = skipSpaceInline(bytes, end)
+  return bytes[separatorAt] === separator ? { start, end, afterSeparator: skipSpaceInline(bytes, separatorAt + 1) } : undefined
 }

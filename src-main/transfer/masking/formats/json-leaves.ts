@@ -6,7 +6,7 @@
 // The scanner also counts each name in its node. From those counts, masking later decides which objects are maps.
 import { isUtf8 } from 'node:buffer'
 import {
-  afterBlanks,
+  skipSpaceInline,
   afterScalar,
   backslash,
   closeBrace,
@@ -42,8 +42,8 @@ export function afterPlainAscii(bytes: Buffer, from: number): number {
 /** Returns the position of the first byte that is not whitespace, a byte order mark or a record separator. */
 export function findJsonStart(bytes: Buffer, from: number): number {
   const hasByteOrderMark = hasBytesAt(bytes, from, byteOrderMark)
-  const at = afterBlanks(bytes, hasByteOrderMark ? from + byteOrderMark.length : from)
-  return bytes[at] === recordSeparator ? afterBlanks(bytes, at + 1) : at
+  const at = skipSpaceInline(bytes, hasByteOrderMark ? from + byteOrderMark.length : from)
+  return bytes[at] === recordSeparator ? skipSpaceInline(bytes, at + 1) : at
 }
 
 const opensContainer = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket
@@ -79,7 +79,7 @@ export class JsonLeaves {
     for (;;) {
       const end = this.#scanDocument(bytes, at, node, depth, type)
       if (end === invalidJson) return false
-      at = allowsMoreDocuments ? findJsonStart(bytes, end) : afterBlanks(bytes, end)
+      at = allowsMoreDocuments ? findJsonStart(bytes, end) : skipSpaceInline(bytes, end)
       const hasNextDocument = allowsMoreDocuments && opensContainer(bytes[at])
       if (!hasNextDocument) break
     }
@@ -123,19 +123,19 @@ export class JsonLeaves {
   }
 
   #scanArray(bytes: Buffer, from: number, element: FieldNode, depth: number, type: JsonType | undefined): number {
-    let at = afterBlanks(bytes, from + 1)
+    let at = skipSpaceInline(bytes, from + 1)
     if (bytes[at] === closeBracket) return at + 1
     for (let index = 0; ; index += 1) {
       const end = this.#scanValue(bytes, at, element, depth + 1, type?.item(index))
       if (end === invalidJson) return invalidJson
-      at = afterBlanks(bytes, end)
+      at = skipSpaceInline(bytes, end)
       if (bytes[at] !== comma) return bytes[at] === closeBracket ? at + 1 : invalidJson
-      at = afterBlanks(bytes, at + 1)
+      at = skipSpaceInline(bytes, at + 1)
     }
   }
 
   #scanObject(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
-    let at = afterBlanks(bytes, from + 1)
+    let at = skipSpaceInline(bytes, from + 1)
     if (bytes[at] === closeBrace) return at + 1
     node.stats.objects += 1
     let previousMember: FieldNode | undefined
@@ -165,9 +165,9 @@ export class JsonLeaves {
       // Read the value, and the comma or brace after it.
       const end = this.#scanValue(bytes, valueAt, field, depth + 1, declaredType ?? type?.mapValue)
       if (end === invalidJson) return invalidJson
-      at = afterBlanks(bytes, end)
+      at = skipSpaceInline(bytes, end)
       if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : invalidJson
-      at = afterBlanks(bytes, at + 1)
+      at = skipSpaceInline(bytes, at + 1)
     }
   }
 

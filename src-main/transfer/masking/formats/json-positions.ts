@@ -1,5 +1,5 @@
 // Steps through the bytes of JSON without decoding them.
-import { afterBlanks, colon } from '../../../formats/json/json-bytes.ts'
+import { skipSpaceInline, colon } from '../../../formats/json/json-bytes.ts'
 
 /** Returned instead of a position if the JSON is invalid. */
 export const invalidJson = -1
@@ -13,6 +13,6 @@ export function hasBytesAt(bytes: Buffer, at: number, expectedBytes: Uint8Array)
 /** Skips the colon after a name, and returns the start of the value. */
 export function findValue(bytes: Buffer, nameEnd: number): number {
   if (nameEnd === invalidJson) return invalidJson
-  const colonAt = afterBlanks(bytes, nameEnd)
-  return bytes[colonAt] === colon ? afterBlanks(bytes, colonAt + 1) : invalidJson
+  const colonAt = skipSpaceInline(bytes, nameEnd)
+  return bytes[colonAt] === colon ? skipSpaceInline(bytes, colonAt + 1) : invalidJson
 }

@@ -6,13 +6,13 @@ import { Button } from '../../../widgets/controls/button.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { useAction } from '../../../widgets/use-action.ts'
 import styles from '../access.module.css'
 import { aclKey, findAclWarnings, formatAclCommands } from './acl-format.ts'
 import { CommandPreview } from '../command-preview.tsx'
-import { aclTexts as words, texts } from '../texts.ts'
+import { aclTexts, texts } from '../texts.ts'
 import type { AccessCluster } from '../use-access.ts'
 
 /** The operations that apply to each resource type. */
@@ -47,12 +47,12 @@ export function AclDialog({ acl, cluster, onClose, operations }: AclDialogProps)
   const save = useAction(async () => {
     const isSame = acl !== undefined && aclKey(acl) === aclKey(draft)
     if (!isSame) await cluster.change({ add: [draft], remove: acl === undefined ? [] : [acl] })
-    toast({ level: 'info', title: words.saved, detail: '' })
+    showToast({ level: 'info', title: aclTexts.saved, detail: '' })
     onClose()
   })
   return (
     <Dialog
-      title={acl === undefined ? words.add : words.changeTitle}
+      title={acl === undefined ? aclTexts.add : aclTexts.changeTitle}
       isOpen
       onClose={onClose}
       widthPx={620}
@@ -96,41 +96,41 @@ interface FieldsProps {
 const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
   <>
     <TextField
-      label={words.principal}
-      hint={renderAclWarning(findAclWarnings(draft).principal) ?? words.principalHint}
+      label={aclTexts.principal}
+      hint={renderAclWarning(findAclWarnings(draft).principal) ?? aclTexts.principalHint}
       value={draft.principal}
       onChange={principal => onChange({ principal })}
       mono
     />
     <div className={styles.buttons}>
       <Select
-        label={words.permission}
+        label={aclTexts.permission}
         value={draft.permission}
         options={[
-          { value: 'ALLOW', label: words.allow },
-          { value: 'DENY', label: words.deny },
+          { value: 'ALLOW', label: aclTexts.allow },
+          { value: 'DENY', label: aclTexts.deny },
         ]}
         onChange={permission => onChange({ permission })}
       />
       <Select
-        label={words.operation}
+        label={aclTexts.operation}
         value={draft.operation}
         options={listOperations(operations, draft.resourceType).map(name => ({ value: name, label: texts.operation(name) }))}
         onChange={operation => onChange({ operation })}
       />
       <Select
-        label={words.type}
+        label={aclTexts.type}
         value={draft.resourceType}
         options={Object.keys(operations).map(name => ({ value: name, label: texts.resource(name) }))}
         onChange={resourceType => onChange({ resourceType })}
       />
       {draft.resourceType !== 'CLUSTER' && (
         <Select
-          label={words.pattern}
+          label={aclTexts.pattern}
           value={draft.pattern}
           options={[
-            { value: 'LITERAL', label: words.literal },
-            { value: 'PREFIXED', label: words.prefixed },
+            { value: 'LITERAL', label: aclTexts.literal },
+            { value: 'PREFIXED', label: aclTexts.prefixed },
           ]}
           onChange={pattern => onChange({ pattern })}
         />
@@ -138,16 +138,16 @@ const AclFields = ({ draft, onChange, operations }: FieldsProps) => (
     </div>
     <div className={styles.pair}>
       <TextField
-        label={words.resource}
-        hint={renderAclWarning(findAclWarnings(draft).resource) ?? words.resourceHint}
+        label={aclTexts.resource}
+        hint={renderAclWarning(findAclWarnings(draft).resource) ?? aclTexts.resourceHint}
         value={draft.resource}
         disabled={draft.resourceType === 'CLUSTER'}
         onChange={resource => onChange({ resource })}
         mono
       />
       <TextField
-        label={words.host}
-        hint={renderAclWarning(findAclWarnings(draft).host) ?? words.hostHint}
+        label={aclTexts.host}
+        hint={renderAclWarning(findAclWarnings(draft).host) ?? aclTexts.hostHint}
         value={draft.host}
         onChange={host => onChange({ host })}
         mono

@@ -7,20 +7,25 @@ import { ConfirmDialog } from '../../../widgets/dialogs/confirm.tsx'
 import { EmptyState } from '../../../widgets/display/states.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { AclDialog, renderAclWarning } from './acl-dialog.tsx'
 import { CommandPreview } from '../command-preview.tsx'
-import { aclTexts as words, texts } from '../texts.ts'
+import { aclTexts, texts } from '../texts.ts'
 import { formatAclCommands, aclKey, findAclWarnings, formatResourceName } from './acl-format.ts'
 import type { AccessCluster } from '../use-access.ts'
 
 const columns: readonly Column<AccessRuleView>[] = [
-  { id: 'principal', title: words.principal, widthPx: 180, grows: true, mono: true, value: it => it.principal },
-  { id: 'permission', title: words.permission, widthPx: 100, value: it => (it.permission === 'DENY' ? words.deny : words.allow) },
-  { id: 'operation', title: words.operation, widthPx: 140, value: it => texts.operation(it.operation) },
-  { id: 'type', title: words.type, widthPx: 130, value: it => texts.resource(it.resourceType) },
-  { id: 'resource', title: words.resource, widthPx: 180, grows: true, mono: true, value: formatResourceName },
-  { id: 'host', title: words.host, widthPx: 120, mono: true, value: it => it.host },
+  { id: 'principal', title: aclTexts.principal, widthPx: 180, grows: true, mono: true, value: it => it.principal },
+  {
+    id: 'permission',
+    title: aclTexts.permission,
+    widthPx: 100,
+    value: it => (it.permission === 'DENY' ? aclTexts.deny : aclTexts.allow),
+  },
+  { id: 'operation', title: aclTexts.operation, widthPx: 140, value: it => texts.operation(it.operation) },
+  { id: 'type', title: aclTexts.type, widthPx: 130, value: it => texts.resource(it.resourceType) },
+  { id: 'resource', title: aclTexts.resource, widthPx: 180, grows: true, mono: true, value: formatResourceName },
+  { id: 'host', title: aclTexts.host, widthPx: 120, mono: true, value: it => it.host },
 ]
 
 /** A warning says why an ACL's principal, resource or host probably matches nothing. Returns an empty string if there is none. */
@@ -31,7 +36,7 @@ const columnsWithWarnings: readonly Column<AccessRuleView>[] = [
   ...columns,
   {
     id: 'warning',
-    title: words.warning,
+    title: aclTexts.warning,
     widthPx: 200,
     grows: true,
     value: findFirstWarning,
@@ -63,7 +68,7 @@ export function AclsView({ acls, cluster, operations }: AclsProps) {
     <>
       <DataTable
         name={texts.views.acls}
-        rowNoun={words.noun}
+        rowNoun={aclTexts.noun}
         rows={acls}
         columns={hasWarnings ? columnsWithWarnings : columns}
         rowKey={aclKey}
@@ -76,7 +81,7 @@ export function AclsView({ acls, cluster, operations }: AclsProps) {
         ]}
         tools={
           <Button disabledReason={readOnlyReason} onClick={openAddDialog}>
-            {words.add}
+            {aclTexts.add}
           </Button>
         }
         empty={<EmptyState title={texts.matrix.noAcls}>{texts.matrix.noAclsHint}</EmptyState>}
@@ -84,16 +89,16 @@ export function AclsView({ acls, cluster, operations }: AclsProps) {
       {dialog?.kind === 'change' && <AclDialog operations={operations} cluster={cluster} acl={dialog.acl} onClose={close} />}
       {dialog?.kind === 'remove' && (
         <ConfirmDialog
-          title={words.removeTitle}
+          title={aclTexts.removeTitle}
           isOpen
           onClose={close}
-          action={words.removeAction}
+          action={aclTexts.removeAction}
           run={async () => {
             await cluster.change({ remove: [dialog.acl] })
-            toast({ level: 'info', title: words.removed, detail: '' })
+            showToast({ level: 'info', title: aclTexts.removed, detail: '' })
           }}
         >
-          <p>{words.removeHint}</p>
+          <p>{aclTexts.removeHint}</p>
           <CommandPreview commands={[formatAclCommands([dialog.acl], cluster.server, '--remove')]} />
         </ConfirmDialog>
       )}

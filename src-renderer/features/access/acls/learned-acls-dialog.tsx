@@ -4,7 +4,7 @@ import { useState } from 'react'
 import type { AccessRuleView } from '../../../../src-main/contract/views/access.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { CodeBlock } from '../../../widgets/display/code-block.tsx'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { SubTabs } from '../../../widgets/controls/tabs.tsx'
@@ -39,7 +39,7 @@ export function LearnedAclsDialog({ cluster, learned, onClose, acls }: LearnedPr
   const obsoleteAcls = acls.filter(acl => acl.principal === principal && !neededKeys.has(aclKey(acl)))
   const replaceAcls = useAction(async () => {
     await cluster.change({ add: learned.acls, remove: obsoleteAcls })
-    toast({ level: 'info', title: learnTexts.replaced, detail: '' })
+    showToast({ level: 'info', title: learnTexts.replaced, detail: '' })
     onClose()
   })
   const isEmpty = learned.acls.length === 0

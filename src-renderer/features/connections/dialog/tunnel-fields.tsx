@@ -4,7 +4,7 @@ import { TextArea, TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import styles from '../connections.module.css'
 import { hasJumpHost, secretNamesByHop, type SshHostDraft } from './tunnel-draft.ts'
-import { tunnelTexts as words } from './tunnel-texts.ts'
+import { tunnelTexts } from './tunnel-texts.ts'
 import { SecretField } from './secret-field.tsx'
 import type { FieldsProps } from './draft.ts'
 
@@ -20,22 +20,27 @@ export function TunnelFields(props: Props) {
   const isConfigured = draft.tunnel !== 'none' || draft.mappings !== ''
   return (
     <details className={styles.more} open={isOpen || isConfigured} onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>{words.open}</summary>
+      <summary>{tunnelTexts.open}</summary>
       <div className={styles.group}>
         <div className={styles.choices}>
-          <Select label={words.tunnel} value={draft.tunnel} options={words.tunnels} onChange={tunnel => change({ tunnel })} />
+          <Select
+            label={tunnelTexts.tunnel}
+            value={draft.tunnel}
+            options={tunnelTexts.tunnels}
+            onChange={tunnel => change({ tunnel })}
+          />
         </div>
         {draft.tunnel === 'openssh' && <OpenSshFields {...props} />}
         {draft.tunnel === 'ssh' && <SshFields {...props} />}
         {draft.tunnel === 'socks' && <SocksFields {...props} />}
         {draft.tunnel === 'kubectl' && <KubectlFields {...props} />}
         <TextArea
-          label={words.mappings}
+          label={tunnelTexts.mappings}
           rows={2}
           value={draft.mappings}
           onChange={mappings => change({ mappings })}
-          placeholder={words.mappingsPlaceholder}
-          hint={words.mappingsHint}
+          placeholder={tunnelTexts.mappingsPlaceholder}
+          hint={tunnelTexts.mappingsHint}
           error={problems.mappings}
         />
       </div>
@@ -62,12 +67,12 @@ const TunnelSecretField = ({
 /** For a tunnel through the system's `ssh` command. */
 const OpenSshFields = ({ draft, change, problems }: Props) => (
   <TextField
-    label={words.destination}
+    label={tunnelTexts.destination}
     mono
     value={draft.sshDestination}
     onChange={sshDestination => change({ sshDestination })}
-    placeholder={words.destinationPlaceholder}
-    hint={words.destinationHint}
+    placeholder={tunnelTexts.destinationPlaceholder}
+    hint={tunnelTexts.destinationHint}
     error={problems.sshDestination}
   />
 )
@@ -78,11 +83,11 @@ const SshFields = (props: Props) => (
     <SshHostFields hop="server" {...props} />
     <SshHostFields hop="jump" {...props} />
     <TextField
-      label={words.knownHosts}
+      label={tunnelTexts.knownHosts}
       mono
       value={props.draft.knownHostsFile}
       onChange={knownHostsFile => props.change({ knownHostsFile })}
-      placeholder={words.knownHostsPlaceholder}
+      placeholder={tunnelTexts.knownHostsPlaceholder}
     />
   </>
 )
@@ -90,7 +95,7 @@ const SshFields = (props: Props) => (
 /** The fields of the SSH server or of the optional jump host. A jump host shows only its address field until that is filled in. */
 function SshHostFields({ hop, ...props }: Props & { readonly hop: SshHop }) {
   const host = props.draft[hop]
-  const labels = words[hop]
+  const labels = tunnelTexts[hop]
   const change = (patch: Partial<SshHostDraft>) => props.change({ [hop]: { ...host, ...patch } })
   const buildFieldProps = (name: 'address' | 'username' | 'keyFile') => ({
     label: labels[name],
@@ -102,17 +107,24 @@ function SshHostFields({ hop, ...props }: Props & { readonly hop: SshHop }) {
   return (
     <>
       <div className={styles.triple}>
-        <TextField {...buildFieldProps('address')} mono placeholder={hop === 'jump' ? words.none : 'host:22'} />
+        <TextField {...buildFieldProps('address')} mono placeholder={hop === 'jump' ? tunnelTexts.none : 'host:22'} />
         {isHostUsed && <TextField {...buildFieldProps('username')} />}
         {isHostUsed && (
           <div className={styles.verify}>
-            <Select label={labels.signIn} value={host.signIn} options={words.signIns} onChange={signIn => change({ signIn })} />
+            <Select
+              label={labels.signIn}
+              value={host.signIn}
+              options={tunnelTexts.signIns}
+              onChange={signIn => change({ signIn })}
+            />
           </div>
         )}
       </div>
       {isHostUsed && host.signIn !== 'agent' && (
         <div className={styles.pair}>
-          {host.signIn === 'key' && <TextField {...buildFieldProps('keyFile')} mono placeholder={words.keyFilePlaceholder} />}
+          {host.signIn === 'key' && (
+            <TextField {...buildFieldProps('keyFile')} mono placeholder={tunnelTexts.keyFilePlaceholder} />
+          )}
           {host.signIn === 'key' && (
             <TunnelSecretField name={secretNamesByHop[hop].passphrase} label={labels.passphrase} {...props} />
           )}
@@ -123,9 +135,9 @@ function SshHostFields({ hop, ...props }: Props & { readonly hop: SshHop }) {
       )}
       {isHostUsed && host.fingerprint !== null && (
         <p className="muted">
-          {words.accepted} <code className="mono">{host.fingerprint}</code>{' '}
+          {tunnelTexts.accepted} <code className="mono">{host.fingerprint}</code>{' '}
           <button type="button" className={styles.forget} onClick={() => change({ fingerprint: null })}>
-            {words.forgetKey}
+            {tunnelTexts.forgetKey}
           </button>
         </p>
       )}
@@ -138,7 +150,7 @@ function SocksFields(props: Props) {
   return (
     <div className={styles.triple}>
       <TextField
-        label={words.socks.address}
+        label={tunnelTexts.socks.address}
         mono
         value={draft.socksAddress}
         onChange={socksAddress => change({ socksAddress })}
@@ -146,12 +158,12 @@ function SocksFields(props: Props) {
         error={problems.socksAddress}
       />
       <TextField
-        label={words.socks.username}
+        label={tunnelTexts.socks.username}
         value={draft.socksUsername}
         onChange={socksUsername => change({ socksUsername })}
-        placeholder={words.none}
+        placeholder={tunnelTexts.none}
       />
-      <TunnelSecretField name="socksPassword" label={words.socks.password} {...props} />
+      <TunnelSecretField name="socksPassword" label={tunnelTexts.socks.password} {...props} />
     </div>
   )
 }
@@ -160,19 +172,19 @@ const KubectlFields = ({ draft, change, problems }: Props) => (
   <>
     <div className={styles.pair}>
       <TextField
-        label={words.context}
+        label={tunnelTexts.context}
         value={draft.kubeContext}
         onChange={kubeContext => change({ kubeContext })}
-        placeholder={words.contextPlaceholder}
+        placeholder={tunnelTexts.contextPlaceholder}
       />
       <TextField
-        label={words.namespace}
+        label={tunnelTexts.namespace}
         value={draft.kubeNamespace}
         onChange={kubeNamespace => change({ kubeNamespace })}
-        placeholder={words.namespacePlaceholder}
+        placeholder={tunnelTexts.namespacePlaceholder}
         error={problems.kubeNamespace}
       />
     </div>
-    <p className="muted">{words.kubectlHint}</p>
+    <p className="muted">{tunnelTexts.kubectlHint}</p>
   </>
 )

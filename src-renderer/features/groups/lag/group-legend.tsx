@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import type { ListedGroup } from '../../../../src-main/contract/views/groups.ts'
+import type { DiagnosedGroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { ChartPoint, ChartSeries, TimeRange } from '../../../charts/series.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
 import { GroupTone } from '../../../common/monitoring/group-findings.tsx'
@@ -22,7 +22,7 @@ interface GroupLegendProps {
   readonly lines: readonly LagLine[]
   readonly range: TimeRange
   /** The current state of the groups, including those without a line. */
-  readonly groups: readonly ListedGroup[]
+  readonly groups: readonly DiagnosedGroupSummary[]
   /** The groups that still have a line, but no longer exist. */
   readonly deleted: ReadonlySet<string>
   /** The color of each group whose line is shown. A hidden group has no entry. */
@@ -101,7 +101,7 @@ export function GroupLegend(props: GroupLegendProps) {
 }
 
 /** Whether the group has committed offsets, or has not been read yet (`asOfMs` is null) and so may have some. */
-const mayHaveLag = ({ topics, asOfMs }: ListedGroup): boolean => topics.length > 0 || asOfMs === null
+const mayHaveLag = ({ topics, asOfMs }: DiagnosedGroupSummary): boolean => topics.length > 0 || asOfMs === null
 
 /** Shows the shortened id. Screen readers get the full one. */
 const GroupId = ({ name, short }: { readonly name: string; readonly short: string }) =>

@@ -11,7 +11,7 @@ import {
   type FlightRun,
   type InFlight,
   type PartitionFlight,
-  countRunRecords,
+  countRecordsInRange,
 } from '../../../../src-main/contract/views/in-flight.ts'
 import { computeAcceptRate, countHeldRecords, readShareCounters } from './member-counters.ts'
 
@@ -32,7 +32,7 @@ export const keepsBeingRedelivered = (run: FlightRun): boolean => isUnfinished(r
 
 type OffsetRange = Pick<FlightRun, 'firstOffset' | 'lastOffset'>
 
-const sumRecords = (ranges: readonly OffsetRange[]): number => ranges.reduce((sum, it) => sum + countRunRecords(it), 0)
+const sumRecords = (ranges: readonly OffsetRange[]): number => ranges.reduce((sum, it) => sum + countRecordsInRange(it), 0)
 
 /** The reported runs stop at `endOffset`, after the last delivered record. This appends a run for the readable records beyond it. */
 const listAllRuns = ({ runs, endOffset, readableEndOffset }: PartitionFlight): readonly FlightRun[] =>
@@ -46,10 +46,10 @@ export type StatusCounts = Readonly<Record<Exclude<RecordStatus, 'empty'>, numbe
 export function countByStatus(partitions: readonly PartitionFlight[]): StatusCounts {
   const counts = { held: 0, waiting: 0, dropped: 0, done: 0, empty: 0 }
   for (const partition of partitions) {
-    for (const run of listAllRuns(partition)) counts[toStatus(run)] += countRunRecords(run)
+    for (const run of listAllRuns(partition)) counts[toStatus(run)] += countRecordsInRange(run)
     const dropsBelowStart = partition.dropped
       .map(drop => ({ ...drop, lastOffset: Math.min(drop.lastOffset, partition.startOffset - 1) }))
-      .filter(drop => countRunRecords(drop) > 0)
+      .filter(drop => countRecordsInRange(drop) > 0)
     counts.dropped += sumRecords(dropsBelowStart)
   }
   return counts

@@ -2,7 +2,7 @@
 // The numbers come from the leaders of the member's partitions. A leader reports the records that are locked at present, and a running
 // count of the records that each member has accepted. If a leader has not reported, the member's numbers are unknown (null).
 import type { GroupMember } from '../../../../src-main/contract/views/groups.ts'
-import { type InFlight, countRunRecords } from '../../../../src-main/contract/views/in-flight.ts'
+import { type InFlight, countRecordsInRange } from '../../../../src-main/contract/views/in-flight.ts'
 
 /** One response of the leaders, indexed for lookups. */
 interface ShareCounters {
@@ -21,7 +21,7 @@ export function readShareCounters({ asOfMs, partitions }: InFlight): ShareCounte
   for (const run of partitions.flatMap(it => it.runs)) {
     if (run.lock === undefined) continue
     const { memberId } = run.lock
-    heldByMember.set(memberId, (heldByMember.get(memberId) ?? 0) + countRunRecords(run))
+    heldByMember.set(memberId, (heldByMember.get(memberId) ?? 0) + countRecordsInRange(run))
   }
   const acceptedByPartition = new Map<string, ReadonlyMap<string, number>>()
   for (const { topic, partition, workers: members } of partitions)

@@ -10,9 +10,9 @@ import { TextField } from '../../../widgets/controls/fields.tsx'
 import { Banner, EmptyState, FailureText, Loaded } from '../../../widgets/display/states.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../../widgets/use-action.ts'
-import { meanings as descriptionsByName, texts } from './texts.ts'
+import { settingDescriptions, texts } from './texts.ts'
 
 const words = texts.setting
 /** Polls, because a change may take a moment to reach the responding broker. */
@@ -27,7 +27,7 @@ const isDeadLetterSetting = ({ name }: GroupSetting): boolean => name.startsWith
 
 /** Selects the settings that apply to share groups: first those with a description, most important first, and then the others. */
 function selectShareSettings(all: readonly GroupSetting[]): readonly GroupSetting[] {
-  const described = Object.keys(descriptionsByName).flatMap(name => all.filter(it => it.name === name))
+  const described = Object.keys(settingDescriptions).flatMap(name => all.filter(it => it.name === name))
   const others = all.filter(it => !described.includes(it) && (it.name.startsWith('share.') || isDeadLetterSetting(it)))
   return [...described, ...others]
 }
@@ -52,7 +52,7 @@ const buildColumns = (
   // `isOwn` is true if the group overrides the cluster's default.
   { id: 'source', title: words.source, widthPx: 90, value: it => (it.isOwn ? words.own : words.ofCluster) },
   // A `spare` column is dropped when the table is too narrow.
-  { id: 'meaning', title: words.meaning, widthPx: 160, grows: true, spare: 1, value: it => descriptionsByName[it.name] ?? null },
+  { id: 'meaning', title: words.meaning, widthPx: 160, grows: true, spare: 1, value: it => settingDescriptions[it.name] ?? null },
 ]
 
 /** Lists and edits the settings of a share group. They belong to the group, not to its clients (KIP-1240). */
@@ -97,7 +97,7 @@ function EditSettingDialog({
   // A null value removes the group's override, so that the cluster's default applies again.
   const save = useAction(async (value: string | null) => {
     await bridge.call('groups.changeSetting', { connection, group, name, value })
-    toast({ level: 'info', title: words.saved(name), detail: words.savedDetail(group, value) })
+    showToast({ level: 'info', title: words.saved(name), detail: words.savedDetail(group, value) })
     onClose()
   })
   return (
@@ -116,7 +116,7 @@ function EditSettingDialog({
         </>
       }
     >
-      <TextField label={words.value} mono value={text} onChange={setText} hint={descriptionsByName[name]} />
+      <TextField label={words.value} mono value={text} onChange={setText} hint={settingDescriptions[name]} />
       {save.failure !== undefined && <FailureText failure={save.failure} />}
     </Dialog>
   )

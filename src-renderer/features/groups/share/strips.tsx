@@ -4,7 +4,7 @@
 import { useState } from 'react'
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
-import { type PartitionFlight, countRunRecords } from '../../../../src-main/contract/views/in-flight.ts'
+import { type PartitionFlight, countRecordsInRange } from '../../../../src-main/contract/views/in-flight.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
@@ -105,7 +105,7 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
       </div>
       <div className={styles.scale} style={{ width: `${cells.length * cellWidthPercent}%` }}>
         <span>{formatCount(firstCell.firstOffset)}</span>
-        {countRunRecords(firstCell) > 1 && <span>{texts.perCell(countRunRecords(firstCell))}</span>}
+        {countRecordsInRange(firstCell) > 1 && <span>{texts.perCell(countRecordsInRange(firstCell))}</span>}
         {cells.length > 1 && <span>{formatCount(lastCell.lastOffset)}</span>}
       </div>
     </>

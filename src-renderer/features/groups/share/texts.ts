@@ -90,7 +90,7 @@ export const texts = {
 } as const
 
 /** Descriptions of the share group settings, in display order. */
-export const meanings: Readonly<Record<string, string>> = {
+export const settingDescriptions: Readonly<Record<string, string>> = {
   'share.delivery.count.limit': 'A record is dropped after this many delivery attempts.',
   'share.record.lock.duration.ms': 'How long a member may hold a record before it is redelivered.',
   'share.partition.max.record.locks': 'The maximum number of in-flight records per partition, counted from the start offset.',

@@ -4,7 +4,7 @@
 // crosses the column. The *route* of an arrow lists its slots: from column 0 to column 2, these are a box, a gap and another box.
 import { useEffect, useMemo, useState, type CSSProperties } from 'react'
 import type { Subtopology } from '../../../../src-main/contract/views/topology.ts'
-import { nodeMinPx as boxHeightPx } from '../../../charts/flow/flow-layout.ts'
+import { nodeMinHeightPx } from '../../../charts/flow/flow-layout.ts'
 import { FlowArrows, FlowBox, type FlowArrow } from '../../../charts/flow/flow.tsx'
 import { useWidth } from '../../../widgets/layout/use-width.ts'
 import { buildTopologyArrowPath } from './arrow-path.ts'
@@ -42,7 +42,7 @@ export function TopologyDrawing(props: DrawingProps) {
       key={node.id}
       {...describeTopologyBox(node, props)}
       description={describeArrowsOfNode(layout, node.id)}
-      style={{ ...style, height: boxHeightPx }}
+      style={{ ...style, height: nodeMinHeightPx }}
       onActivate={isActive => setActiveId(isActive ? node.id : undefined)}
     />
   )
@@ -86,7 +86,7 @@ function positionBoxes({ centers }: TopologyLayout, columns: readonly ColumnBoun
     // A slot without a node is a gap.
     if (node === undefined) return []
     const { leftPx, widthPx } = getBounds(columns, column)
-    return [{ node, position: { left: leftPx, width: widthPx, top: centerY - boxHeightPx / 2 } }]
+    return [{ node, position: { left: leftPx, width: widthPx, top: centerY - nodeMinHeightPx / 2 } }]
   })
 }
 

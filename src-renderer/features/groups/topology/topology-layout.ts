@@ -2,7 +2,7 @@
 // has already been assigned to a column.
 // A column is a stack of slots. An arrow from a box in column 0 to a box in column 2 has a route of three slots: the two boxes,
 // and a gap in column 1 that keeps other boxes out of its way.
-import { gapPx as spacingPx, meanPosition, measureStackPx, nodeMinPx, stackColumn } from '../../../charts/flow/flow-layout.ts'
+import { nodeGapPx, meanPosition, measureStackPx, nodeMinHeightPx, stackColumn } from '../../../charts/flow/flow-layout.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
 import type { Graph, GraphEdge, GraphNode } from './topology-graph.ts'
 
@@ -36,9 +36,9 @@ export function layoutTopology({ columns, edges }: Graph): TopologyLayout {
     if (centers.has(first)) continue
     const { positions, heightPx } = layoutComponent(findConnected(first, neighbors), neighbors)
     for (const [slot, centerPx] of positions) centers.set(slot, topPx + centerPx)
-    topPx += heightPx + spacingPx
+    topPx += heightPx + nodeGapPx
   }
-  return { centers, routes, columnCount: 1 + Math.max(0, ...columns.values()), heightPx: Math.max(0, topPx - spacingPx) }
+  return { centers, routes, columnCount: 1 + Math.max(0, ...columns.values()), heightPx: Math.max(0, topPx - nodeGapPx) }
 }
 
 /** Returns the two boxes of an arrow, with a gap in each column between them. */
@@ -103,7 +103,7 @@ export function sizeColumns({ centers, columnCount }: TopologyLayout, availableP
   })
 }
 
-const getHeightPx = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinPx)
+const getHeightPx = ({ node }: Slot): number => (node === undefined ? 0 : nodeMinHeightPx)
 
 type Sweep = 'rightwards' | 'leftwards'
 const sweeps: readonly Sweep[] = ['rightwards', 'leftwards', 'rightwards']

@@ -3,7 +3,7 @@
 import { create } from 'zustand'
 import type { FollowedRecord } from '../../../../src-main/contract/views/lab-producer.ts'
 import { bridge, failureOf } from '../../../bridge/bridge.ts'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 import type { StageName } from './scene-layout.ts'
 
@@ -90,6 +90,6 @@ export async function followRecord(): Promise<void> {
       useRecordFollowing.setState({ isOpen: true, record })
     }
   } catch (error) {
-    if (!thisStream.signal.aborted) toast({ level: 'error', title: texts.notFollowed, detail: failureOf(error).message })
+    if (!thisStream.signal.aborted) showToast({ level: 'error', title: texts.notFollowed, detail: failureOf(error).message })
   }
 }

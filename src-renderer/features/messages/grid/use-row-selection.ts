@@ -3,7 +3,7 @@
 import { useMemo, useState } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { isSameRecord, markForCompare, type RecordId, useComparePair } from '../../../common/records/compare-pair.ts'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { parseRowKey, rowKey } from '../reading/row-window.ts'
 import { texts } from '../texts.ts'
 import type { Messages } from '../use-messages.ts'
@@ -38,7 +38,7 @@ export function useRowSelection({ context, rows, selected, select, isPaging, pag
     const nextSelection = applyClick(selection, { key, how, shown: rows.map(rowKey), active })
     const isTooLarge = nextSelection !== null && nextSelection.keys.size > selectedRowsMax
     if (isTooLarge) {
-      toast({ level: 'info', title: texts.foot.tooMany(selectedRowsMax), detail: texts.foot.tooManyHint })
+      showToast({ level: 'info', title: texts.foot.tooMany(selectedRowsMax), detail: texts.foot.tooManyHint })
       return
     }
     const isCtrlClick = how === 'toggle'

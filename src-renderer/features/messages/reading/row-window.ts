@@ -1,7 +1,7 @@
 // The rows of the Messages view that are loaded: a window that slides over the topic as the user scrolls. A position in the topic is
-// a `Cut`, which has one offset for each partition of the read session. For partitions 0 and 1, the cut [10, 40] lies just before
+// a `PageBoundary`, which has one offset for each partition of the read session. For partitions 0 and 1, the boundary [10, 40] lies just before
 // offset 10 of partition 0 and offset 40 of partition 1.
-import type { Cut, RecordPage, RecordRow, RecordSession } from '../../../../src-main/contract/views/records.ts'
+import type { PageBoundary, RecordPage, RecordRow, RecordSession } from '../../../../src-main/contract/views/records.ts'
 
 /** The most rows that are held in memory. Excess rows are dropped at the far end, and reloaded when the user scrolls back. */
 export const rowsHeldMax = 5_000
@@ -10,8 +10,8 @@ export const rowsHeldMax = 5_000
 export interface RowWindow {
   readonly rows: readonly RecordRow[]
   /** `start` is the cut before the first row, and `end` the cut after the last. */
-  readonly start: Cut
-  readonly end: Cut
+  readonly start: PageBoundary
+  readonly end: PageBoundary
   /** Whether there is nothing more to load in that direction. */
   readonly atStart: boolean
   readonly atEnd: boolean
@@ -22,7 +22,7 @@ export interface RowWindow {
   readonly firstIndex: number
 }
 
-export const emptyWindow = (anchor: Cut): RowWindow => ({
+export const emptyWindow = (anchor: PageBoundary): RowWindow => ({
   rows: [],
   start: anchor,
   end: anchor,
@@ -69,14 +69,14 @@ function prependPage(window: RowWindow, page: RecordPage, partitions: readonly n
 }
 
 /** Moves a cut forward, past the dropped rows. */
-function cutAfter(cut: Cut, dropped: readonly RecordRow[], partitions: readonly number[]): Cut {
+function cutAfter(cut: PageBoundary, dropped: readonly RecordRow[], partitions: readonly number[]): PageBoundary {
   // The map keeps the last row of each partition. A row with `damage` represents a range of unreadable offsets.
   const nextOffsets = new Map(dropped.map(row => [row.partition, (row.damage?.lastOffset ?? row.offset) + 1]))
   return cut.map((offset, index) => Math.max(offset, nextOffsets.get(partitions[index] as number) ?? offset))
 }
 
 /** Moves a cut back, to before the dropped rows. */
-function cutBefore(cut: Cut, dropped: readonly RecordRow[], partitions: readonly number[]): Cut {
+function cutBefore(cut: PageBoundary, dropped: readonly RecordRow[], partitions: readonly number[]): PageBoundary {
   // The rows are reversed, so that the map keeps the first row of each partition.
   const firstOffsets = new Map(dropped.toReversed().map(row => [row.partition, row.offset]))
   return cut.map((offset, index) => Math.min(offset, firstOffsets.get(partitions[index] as number) ?? offset))
@@ -93,7 +93,7 @@ export function parseRowKey(key: string): { readonly partition: number; readonly
 export interface ReadingPosition {
   readonly partitions: readonly number[]
   /** In the order of `partitions`. */
-  readonly cut: Cut
+  readonly cut: PageBoundary
 }
 
 /** The position right before a loaded row, or null if the row is not loaded. */

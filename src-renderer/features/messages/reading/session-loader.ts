@@ -1,12 +1,12 @@
 // Loads the rows of the Messages view page by page. The main process opens a session for reading the topic, and serves its pages.
 // The first page is at the position that the user has chosen. From there, the loaded rows can grow in both directions: `forward` to newer
-// records, and `backward` to older ones. A position is one offset per partition, such as `[120, 98, 143]`, and has the type `Cut`.
+// records, and `backward` to older ones. A position is one offset per partition, such as `[120, 98, 143]`, and has the type `PageBoundary`.
 import type { Failure } from '../../../../src-main/contract/failure.ts'
-import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
+import type { PageBoundary, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { failureOf } from '../../../bridge/bridge.ts'
 import { moveAnchor, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
 import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
-import { type SessionPageDirection as Direction, SessionPages, type SessionPagesOptions } from './session-pages.ts'
+import { type SessionPageDirection, SessionPages, type SessionPagesOptions } from './session-pages.ts'
 
 /** If the first page has fewer rows than this, earlier ones are loaded too. */
 const shortPageRows = 200
@@ -32,13 +32,13 @@ export interface LoaderState {
   /** The most records that the partitions can have. There may be fewer, because of compaction and transaction markers. */
   readonly recordsAtMost: number
   /** The latest known end offsets. */
-  readonly endOffsets: Cut
+  readonly endOffsets: PageBoundary
   /** When the last page was loaded. It is 0 until the first one has been. */
   readonly asOfMs: number
 }
 
 /** The partitions are unknown until the session is open. */
-const noOffsets: Cut = []
+const noOffsets: PageBoundary = []
 
 /** The state before anything is read. */
 export const initialLoaderState: LoaderState = {
@@ -59,7 +59,7 @@ export interface SessionLoader {
   /** Opens the session and loads the first page. */
   open(): Promise<void>
   /** Loads the next page. Does nothing while another page is loading, if there is no more, or if the end was checked a moment ago. */
-  more(direction: Direction): Promise<void>
+  more(direction: SessionPageDirection): Promise<void>
   /** Counts new records without loading them. For users who are far from the end. */
   countNew(): Promise<void>
   /** Repeats what failed. */
@@ -90,7 +90,7 @@ class PagingLoader implements SessionLoader {
   #isBusy = false
   #lastPollAtMs: number
   /** The direction of the last page that was requested, for `retry`. */
-  #lastDirection: Direction | null = null
+  #lastDirection: SessionPageDirection | null = null
 
   constructor(options: LoaderOptions) {
     this.#options = options
@@ -107,7 +107,7 @@ class PagingLoader implements SessionLoader {
     return this.#runExclusively(() => this.#openAndRead())
   }
 
-  async more(direction: Direction): Promise<void> {
+  async more(direction: SessionPageDirection): Promise<void> {
     const { session, window } = this.#state
     if (session === null || (direction === 'backward' && window.atStart)) return
     const isPoll = direction === 'forward' && window.atEnd
@@ -168,7 +168,7 @@ class PagingLoader implements SessionLoader {
   }
 
   /** Adds one page to the window, at its end or at its start. */
-  async #read(direction: Direction, startedAtMs = this.#monotonicMs()): Promise<void> {
+  async #read(direction: SessionPageDirection, startedAtMs = this.#monotonicMs()): Promise<void> {
     this.#lastDirection = direction
     const { start, end } = this.#state.window
     const page = await this.#pages.readPage(direction === 'forward' ? end : start, direction)
@@ -196,7 +196,7 @@ class PagingLoader implements SessionLoader {
 }
 
 /** Returns the changes to the state that a new page causes. */
-function applyPage(state: LoaderState, page: RecordPage, direction: Direction): Partial<LoaderState> {
+function applyPage(state: LoaderState, page: RecordPage, direction: SessionPageDirection): Partial<LoaderState> {
   const { session } = state
   const partitions = (session?.partitions ?? []).map(({ partition }) => partition)
   const isFirstDirection = direction === session?.firstDirection
@@ -223,12 +223,12 @@ const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason 
 /** Combines the gaps of all pages, and keeps each gap for as long as it still applies. */
 class SessionCoverage {
   /** A failed read is shown until the next page in the same direction. A successful poll says nothing about older records. */
-  readonly #failedReads: Record<Direction, readonly Gap[]> = { forward: [], backward: [] }
+  readonly #failedReads: Record<SessionPageDirection, readonly Gap[]> = { forward: [], backward: [] }
   /** A gap about rows is reported only by the page that has those rows, so these gaps are accumulated. */
   #rowGaps: readonly Gap[] = []
 
   /** Adds the coverage of a page, and returns that of all pages so far. `toCoverage` merges lists of gaps. */
-  add({ gaps }: Coverage, direction: Direction): Coverage {
+  add({ gaps }: Coverage, direction: SessionPageDirection): Coverage {
     this.#failedReads[direction] = gaps.filter(isFailedRead)
     this.#rowGaps = toCoverage(this.#rowGaps, gaps.filter(isAboutRows)).gaps
     // Any other gap concerns the whole session. Every page reports it, so the latest page is enough.

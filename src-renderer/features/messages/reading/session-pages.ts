@@ -1,8 +1,8 @@
 // The calls with which the Messages view reads a topic page by page. The main process reads a topic in a *session*, which must be opened
-// first. A page is requested from a position, or `Cut`: one offset per partition, such as `[120, 98, 143]`.
+// first. A page is requested from a position, or `PageBoundary`: one offset per partition, such as `[120, 98, 143]`.
 // The main process drops sessions that are not used for a while. Callers don't notice, because a dropped session is opened again.
 import type { Bridge } from '../../../../src-main/contract/contract.ts'
-import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
+import type { PageBoundary, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { failureOf } from '../../../bridge/bridge.ts'
 import type { ReadContext } from './read-context.ts'
 
@@ -49,7 +49,7 @@ export class SessionPages {
     return this.#openSession({ partitions: this.#options.context.partitions, firstRows: withFirstPage ? pageRows : null })
   }
 
-  async readPage(from: Cut, direction: SessionPageDirection): Promise<RecordPage> {
+  async readPage(from: PageBoundary, direction: SessionPageDirection): Promise<RecordPage> {
     if (this.#session === undefined) throw new Error('a page was asked for before the session was open')
     const prefetchedPage = this.#firstPage
     this.#firstPage = undefined
@@ -81,7 +81,7 @@ export class SessionPages {
     return session
   }
 
-  #requestPage({ session: sessionId }: RecordSession, from: Cut, direction: SessionPageDirection): Promise<RecordPage> {
+  #requestPage({ session: sessionId }: RecordSession, from: PageBoundary, direction: SessionPageDirection): Promise<RecordPage> {
     return this.#options.bridge.call('records.page', { session: sessionId, from, direction, count: pageRows }, this.#signal)
   }
 }

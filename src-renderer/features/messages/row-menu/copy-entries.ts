@@ -2,10 +2,10 @@
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { bridge, failureOf } from '../../../bridge/bridge.ts'
 import { useConnections } from '../../../common/cluster/connections.ts'
-import { readRecordBytes } from '../../../common/records/read-part.ts'
+import { readRecordParts } from '../../../common/records/read-part.ts'
 import { copyText } from '../../../widgets/input/clipboard.ts'
 import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { type RecordWithBytes, recordEnvelope } from '../../../common/records/record-envelope.ts'
 import { clientCode, clientLanguages, copiedText, kcatLine } from './row-copies.ts'
@@ -52,7 +52,7 @@ async function copyRecord(context: ReadContext, row: RecordRow, what: string, to
     const record = await loadWholeRecord(context, row)
     await copyText(toText(record), words.copied(what))
   } catch (error) {
-    toast({ level: 'error', title: words.copyFailed, detail: failureOf(error).message })
+    showToast({ level: 'error', title: words.copyFailed, detail: failureOf(error).message })
   }
 }
 
@@ -60,5 +60,5 @@ async function copyRecord(context: ReadContext, row: RecordRow, what: string, to
 async function loadWholeRecord({ connection, topic }: ReadContext, { partition, offset }: RecordRow): Promise<RecordWithBytes> {
   const record = { connection, topic, partition, offset }
   const detail = await bridge.call('records.detail', record)
-  return { ...detail, ...(await readRecordBytes(record, detail)) }
+  return { ...detail, ...(await readRecordParts(record, detail)) }
 }

@@ -11,7 +11,7 @@ import { openRecordHistory } from '../../../navigation/record-history.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { copyText } from '../../../widgets/input/clipboard.ts'
 import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import type { RowPart } from '../grid/message-row.tsx'
 import { rowReader, sameKeyQuery } from '../grid/full-rows.ts'
@@ -133,6 +133,6 @@ async function showErrors(title: string, work: () => Promise<void>): Promise<voi
   try {
     await work()
   } catch (error) {
-    toast({ level: 'error', title, detail: failureOf(error).message })
+    showToast({ level: 'error', title, detail: failureOf(error).message })
   }
 }

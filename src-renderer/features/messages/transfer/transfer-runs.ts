@@ -9,7 +9,7 @@ import type { TransferProgress } from '../../../../src-main/contract/views/trans
 import { bridge } from '../../../bridge/bridge.ts'
 import { runTask, type TaskState } from '../../../tasks/tasks.ts'
 import { formatBytes, formatRate } from '../../../../src-main/shared/text/numbers.ts'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
 import { fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
@@ -121,7 +121,7 @@ function openStream(request: TransferRequest, runToken: string, signal: AbortSig
 
 function showSuccess(request: TransferRequest, last: Progress | null): void {
   if (request.kind === 'copy')
-    return void toast({
+    return void showToast({
       level: 'info',
       title: words.copied(last?.records ?? 0, request.to.topic),
       detail: [...listGaps(last?.coverage ?? fullCoverage).map(toSentence), ...describeOmissions(last)].join(' '),
@@ -129,7 +129,7 @@ function showSuccess(request: TransferRequest, last: Progress | null): void {
   const gaps = listGaps(last?.coverage ?? fullCoverage).map(toSentence)
   const detail = last === null ? '' : [...gaps, `${formatBytes(last.bytes)} · ${last.path}`].join(' ')
   const title = (request.kind === 'export' ? words.exported : words.imported)(last?.records ?? 0, request.topic)
-  toast({ level: 'info', title, detail })
+  showToast({ level: 'info', title, detail })
 }
 
 export const describeOmissions = (progress: Progress | null | undefined): string[] =>
@@ -141,7 +141,7 @@ function showFailure(request: TransferRequest, failure: Failure): void {
   // The dialog asks whether to replace the file.
   if (isFileExistsError(failure)) return
   const title = words.failedTitle[request.kind](request.topic)
-  toast({ level: 'error', title, detail: [failure.message, failure.hint].filter(Boolean).join(' ') })
+  showToast({ level: 'error', title, detail: [failure.message, failure.hint].filter(Boolean).join(' ') })
 }
 
 /** From 0 to 1, or null while the total is unknown. */

@@ -9,7 +9,7 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Checkbox } from '../../../widgets/controls/fields.tsx'
 import { Facts } from '../../../widgets/layout/layout.tsx'
 import { useNow } from '../../../widgets/display/states.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { readLegacyLink } from '../scan/released-drafts.ts'
 import { shortenLabel } from '../scan/search-history.ts'
@@ -48,7 +48,7 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
   const save = async (name: string) => {
     await bridge.call('saved.changeView', { before: findSavedView(name) ?? null, after: { ...view, name } })
     if (openView !== undefined && !isOnlyQuery) setOpenView({ ...openView, name })
-    toast({ level: 'info', title: labels.saved(name), detail: file.path })
+    showToast({ level: 'info', title: labels.saved(name), detail: file.path })
   }
   const describeReplacement = (name: string) => {
     const replacedView = findSavedView(name)

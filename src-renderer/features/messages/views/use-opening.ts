@@ -7,7 +7,7 @@ import { useLatest } from '../../../bridge/use-stream.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import type { MessagesShown } from '../../../navigation/topic-address.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { findTabState, type TabState } from '../reading/tab-state.ts'
 import { viewFromScan, viewFromUrlState, viewToUrlState } from '../reading/url-state.ts'
 import { scanKey, useScanRuns } from '../scan/scan-runs.ts'
@@ -74,9 +74,9 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
     return defaultState
   }
   const timeContext = { timeZone, nowMs: Date.now() }
-  if (isRangeEmpty(view, timeContext)) toast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
+  if (isRangeEmpty(view, timeContext)) showToast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
   // A query with code or a regular expression does not run until the user has seen it and pressed Enter.
-  if (mustWaitForEnter(view.query)) toast({ level: 'info', title: words.waits, detail: words.waitsDetail })
+  if (mustWaitForEnter(view.query)) showToast({ level: 'info', title: words.waits, detail: words.waitsDetail })
   // A view without a topic is only a search, so it is applied on top of the tab's current state.
   const baseState = view.topic === null ? (findTabState(props) ?? defaultState) : defaultState
   return applyLayout(applySelection(baseState, view, timeContext), view, props)
@@ -86,13 +86,14 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
 function findViewOrWarn(file: SavedFile, urlState: MessagesShown | undefined): SavedView | undefined {
   const name = urlState?.view ?? urlState?.layout ?? ''
   if (!('views' in file) || file.problem !== null) {
-    toast({ level: 'warning', title: words.unreadable(name), detail: file.problem ?? '' })
+    showToast({ level: 'warning', title: words.unreadable(name), detail: file.problem ?? '' })
     return undefined
   }
   const view = file.views.find(it => it.name === name)
   const missingDetail = urlState?.view === undefined ? words.missingLayout : words.missingDetail(file.path)
-  if (view === undefined) toast({ level: 'warning', title: words.missing(name), detail: missingDetail })
+  if (view === undefined) showToast({ level: 'warning', title: words.missing(name), detail: missingDetail })
   const warnings = file.warnings.filter(warning => warning.list === 'views' && warning.name === urlState?.view)
-  for (const { message } of warnings) toast({ level: 'warning', title: words.misread(name), detail: `${file.path}: ${message}` })
+  for (const { message } of warnings)
+    showToast({ level: 'warning', title: words.misread(name), detail: `${file.path}: ${message}` })
   return view
 }

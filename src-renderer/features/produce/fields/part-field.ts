@@ -2,7 +2,7 @@ import { isJson, minifyJson } from '../../../../src-main/shared/json/json-scanne
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { hasPlaceholder } from '../../../../src-main/shared/placeholders.ts'
 import type { PartEncoding } from '../../../../src-main/contract/views/records.ts'
-import { otherEncodings as characterSets } from '../../../../src-main/shared/text/decode-text.ts'
+import { otherEncodings } from '../../../../src-main/shared/text/decode-text.ts'
 import { editableDraft, isJsonDocument } from '../../../common/records/bytes-text.ts'
 import type { DraftText, EditedText } from '../../../common/records/produce-draft.ts'
 import type { Envelope, ProtobufMessage } from '../../../../src-main/contract/envelope.ts'
@@ -148,6 +148,6 @@ export function partInput(part: PartField): PartData {
 /** Whether edited JSON must be put back on one line, as the existing record had it. */
 function needsMinifying({ oneLineIn, encoding, text }: PartField): boolean {
   // `json` and character sets such as UTF-16 send the text as it was typed.
-  const sendsLineBreaks = encoding === 'json' || characterSets.some(name => name === encoding)
+  const sendsLineBreaks = encoding === 'json' || otherEncodings.some(name => name === encoding)
   return oneLineIn === encoding && sendsLineBreaks && isJsonDocument(text)
 }

@@ -7,7 +7,7 @@ import { PageLink } from '../../../navigation/page-link.tsx'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { toOption } from '../../../widgets/controls/search-options.ts'
 import { Select } from '../../../widgets/controls/select.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { PartVersionSelect } from './envelope-fields.tsx'
 import { type PartField, withSchemaChoice, withText } from './part-field.ts'
@@ -96,7 +96,7 @@ function SampleButton({ connection, part, label, onChange }: SampleButtonProps) 
         const isAutomatic = !isClicked
         currentOnChange(withText(currentPart, text), isAutomatic)
       } catch (error) {
-        if (isClicked) toast({ level: 'error', title: words.sampleFailed, detail: failureOf(error).message })
+        if (isClicked) showToast({ level: 'error', title: words.sampleFailed, detail: failureOf(error).message })
       }
     },
     [connection, subject, version, message, latest],

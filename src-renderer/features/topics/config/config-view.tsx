@@ -12,7 +12,7 @@ import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
 import { Banner, Loaded } from '../../../widgets/display/states.tsx'
 import { copyText } from '../../../widgets/input/clipboard.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { listChanges, type ConfigChanges } from './config-changes.ts'
 import { configColumns, type ConfigRow } from './config-columns.tsx'
 import { ruleOf } from '../../../common/configs/config-rules.ts'
@@ -50,7 +50,7 @@ export function ConfigView({ connection, topic }: { readonly connection: string;
   const edit = ({ entry }: ConfigRow) => {
     const reason = explainNotEditable(entry, readOnlyReason)
     if (reason === undefined) setEditedName(entry.name)
-    else toast({ level: 'info', title: words.notNow, detail: reason })
+    else showToast({ level: 'info', title: words.notNow, detail: reason })
   }
   return (
     <Page label={words.title}>

@@ -8,7 +8,7 @@ import { Button } from '../../../widgets/controls/button.tsx'
 import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
 import { Status } from '../../../widgets/display/marks.tsx'
 import { FailureText } from '../../../widgets/display/states.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { buildAlterInput, findUnapplied, type ChangeLine } from './config-changes.ts'
 import type { Effect } from './config-effects.ts'
 import { useConfigEffects } from './use-config-effects.ts'
@@ -168,9 +168,9 @@ async function readBack(connection: string, topic: string, lines: readonly Chang
   for (let attempt = 1; ; attempt += 1) {
     const unappliedNames = findUnapplied(await bridge.call('topics.config', { connection, topic }), lines)
     if (unappliedNames.length === 0)
-      return toast({ level: 'info', title: words.applied(lines.length), detail: words.appliedDetail(topic) })
+      return showToast({ level: 'info', title: words.applied(lines.length), detail: words.appliedDetail(topic) })
     if (attempt === readBackAttemptsMax)
-      return toast({ level: 'warning', title: words.notYet, detail: words.notYetDetail(unappliedNames.join(', ')) })
+      return showToast({ level: 'warning', title: words.notYet, detail: words.notYetDetail(unappliedNames.join(', ')) })
     await new Promise(resolve => setTimeout(resolve, readBackEveryMs))
   }
 }

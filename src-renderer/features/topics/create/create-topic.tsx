@@ -7,7 +7,7 @@ import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
 import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { FailureText, Skeleton } from '../../../widgets/display/states.tsx'
 import { texts as common } from '../../../widgets/texts.ts'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { ConfigList } from '../config/config-list.tsx'
 import {
   buildCreateInput,
@@ -129,7 +129,7 @@ function CreateTopicForm(props: CreateTopicProps & { readonly initial: CreateFor
 async function createTopic(connection: string, form: CreateForm, replicas: CreationPreview['replicas']): Promise<void> {
   const assignment = replicas?.map(partition => [...partition]) ?? null
   const created = await bridge.call('topics.create', { connection, topic: form.name, ...buildCreateInput(form), assignment })
-  toast({
+  showToast({
     level: 'info',
     title: words.created(created.name),
     detail: words.createdDetail(created.partitionCount, created.replicationFactor),

@@ -4,7 +4,7 @@ import { bridge } from '../../../bridge/bridge.ts'
 import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../../widgets/use-action.ts'
 import { texts } from '../texts.ts'
 import styles from '../topics.module.css'
@@ -32,7 +32,7 @@ export function AddPartitionsDialog({ connection, topic, currentCount, onClose, 
     if (!isValid) return
     await bridge.call('topics.addPartitions', { connection, topic, total, validateOnly: true })
     await bridge.call('topics.addPartitions', { connection, topic, total })
-    toast({
+    showToast({
       level: 'info',
       title: words.added(total - currentCount),
       detail: words.addedDetail(topic, total),

@@ -2,7 +2,7 @@
 import { bridge, failureOf } from '../../../bridge/bridge.ts'
 import type { PartitionView, TopicDetail } from '../../../../src-main/contract/views/topics.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from '../texts.ts'
 
 const words = texts.partitions
@@ -41,14 +41,14 @@ async function electLeaders(connection: string, topic: string): Promise<void> {
   try {
     const outcomes = await bridge.call('topics.electLeaders', { connection, topics: [topic] })
     const failedOutcomes = outcomes.filter(outcome => outcome.error !== null)
-    if (failedOutcomes.length === 0) toast({ level: 'info', title: words.elected(outcomes.length), detail: topic })
+    if (failedOutcomes.length === 0) showToast({ level: 'info', title: words.elected(outcomes.length), detail: topic })
     else
-      toast({
+      showToast({
         level: 'error',
         title: words.notElected(failedOutcomes.length),
         detail: [...new Set(failedOutcomes.map(it => it.message || it.error))].join(' · '),
       })
   } catch (error) {
-    toast({ level: 'error', title: words.noElection, detail: failureOf(error).message })
+    showToast({ level: 'error', title: words.noElection, detail: failureOf(error).message })
   }
 }

@@ -10,7 +10,7 @@ import {
   summarizeFollowerLag,
   formatFollowerLags,
   formatIsrList,
-  isHeldBack as hasOpenTransaction,
+  hasOpenTransaction,
   hasReplicaProblem,
   formatLeader,
   summarizeIsr,

@@ -7,7 +7,7 @@ import { ConfirmDialog } from '../../../widgets/dialogs/confirm.tsx'
 import { formatBytes } from '../../../../src-main/shared/text/numbers.ts'
 import { PartitionBadge, Status } from '../../../widgets/display/marks.tsx'
 import { Banner } from '../../../widgets/display/states.tsx'
-import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { movedFraction, computeMoveProgress, type Move, type MoveProgress } from './reassignment-moves.ts'
 import styles from '../topics.module.css'
 import { texts } from '../texts.ts'
@@ -92,7 +92,7 @@ function Actions(props: ReassignmentsPanelProps & { readonly moving: number; rea
   const cancel = async () => {
     const partitions = ongoing.map(({ topic, partition }) => ({ topic, partition }))
     await bridge.call('topics.cancelReassignment', { connection, partitions })
-    toast({ level: 'info', title: reassignmentTexts.cancelled, detail: reassignmentTexts.cancelledDetail(detail.name) })
+    showToast({ level: 'info', title: reassignmentTexts.cancelled, detail: reassignmentTexts.cancelledDetail(detail.name) })
     props.onReload()
   }
   if (movingCount === 0) return <Button onClick={props.onClose}>{reassignmentTexts.close}</Button>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { StreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
+import type { DescribedStreamsGroup } from '../../../../broker-core/client/admin/streams-group.ts'
 import {
   inferTopology,
   isStreamsApplication,
@@ -107,7 +107,7 @@ describe('a streams group', () => {
     const subtopologies = [2, 3].map((nodeType, id) => ({ subtopologyId: String(id), nodes: [{ ...node, nodeType }] }))
     const topologyDescription = { subtopologies, globalStores: [] }
     const group = { groupId: 'shop', topology: createTopology('shop', ['a']), topologyDescription, members: [] }
-    expect(readReportedTopology(group as unknown as StreamsGroup)).toMatchObject({
+    expect(readReportedTopology(group as unknown as DescribedStreamsGroup)).toMatchObject({
       repartitionTopics: ['shop-counts-repartition'],
       subtopologies: [{ hasDynamicSink: false }, { hasDynamicSink: true }],
     })
@@ -125,7 +125,7 @@ describe('a streams group', () => {
       value === undefined ? [] : [{ subtopologyId: '0', partition: 1, offset: value }]
     const assignment = { activeTasks: [], standbyTasks: [], warmupTasks: [{ subtopologyId: '0', partitions: [1] }] }
     const members = [{ memberId: 'a', assignment, taskOffsets: report(offset), taskEndOffsets: report(endOffset) }]
-    const { tasks } = readReportedTopology({ topology: null, members } as unknown as StreamsGroup)
+    const { tasks } = readReportedTopology({ topology: null, members } as unknown as DescribedStreamsGroup)
     expect(tasks).toEqual([{ memberId: 'a', subtopology: '0', partition: 1, role: 'warm-up', restore }])
   })
 })

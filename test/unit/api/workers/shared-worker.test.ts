@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { CallContext } from '../../../../src-main/base/calls/handlers.ts'
 import { notFound } from '../../../../src-main/base/failures.ts'
-import { valueOf } from '../../../../src-main/contract/encoded-json.ts'
+import { decodeIfEncoded } from '../../../../src-main/contract/encoded-json.ts'
 import { createCrashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
 import { createSharedWorker } from '../../../../src-main/api/workers/shared-worker.ts'
 import { workerIdleMs, createWorkerStore } from '../../../../src-main/api/workers/worker-process.ts'
@@ -51,7 +51,7 @@ describe('calls to the shared worker', () => {
     expect(started).toHaveLength(1)
     expect(started[0]?.isHolding).toBe(true)
     answer(started[0], null)
-    expect((await Promise.all(both)).map(valueOf)).toEqual([null, null])
+    expect((await Promise.all(both)).map(decodeIfEncoded)).toEqual([null, null])
     expect(started[0]?.isHolding).toBe(false)
   })
 
@@ -66,7 +66,7 @@ describe('calls to the shared worker', () => {
     await nextTurn()
     expect(started[2]?.messagesOf('guard')[0]?.guard.known).toEqual(['3 abc'])
     answer(started[2], null)
-    expect(valueOf(await asked)).toBeNull()
+    expect(decodeIfEncoded(await asked)).toBeNull()
     expect(readdirSync(folder)).toEqual([])
   })
 

@@ -34,7 +34,7 @@ describe('messages of the quorum', () => {
     [fetch, replies.fetchRequest(core)],
     [vote, replies.voteRequest(core, two)],
     [beginQuorumEpoch, replies.beginRequest(core, two)],
-    [endQuorumEpoch, replies.endRequest(core, [two])],
+    [endQuorumEpoch, replies.createEndQuorumEpochRequest(core, [two])],
     [fetchSnapshot, replies.snapshotRequest(core, { endOffset: 5, epoch: 2 }, 0)],
   ]
   it.each(requests.map(([api, request]) => [api.name, api, request] as const))(

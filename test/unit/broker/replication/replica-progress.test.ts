@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import {
   hasReached,
-  isCaughtUp,
+  isReplicaCaughtUp,
   lowWatermarkOf,
   newProgress,
   noteFetch,
@@ -62,7 +62,7 @@ describe('who is in sync', () => {
   it('REPL-03: never leaves while it is at the log end, however long ago it fetched', () => {
     const silent = progressAt(2, 10)
     expect(outOfSync([1, 2], all(silent), { brokerId: 1, logEndOffset: 10, nowMs: 1e9, lagMaxMs })).toEqual([])
-    expect(isCaughtUp(silent, 10, 1e9, lagMaxMs)).toBe(true)
+    expect(isReplicaCaughtUp(silent, 10, 1e9, lagMaxMs)).toBe(true)
   })
 
   it('REPL-03: the leader never leaves, an unknown member does', () => {

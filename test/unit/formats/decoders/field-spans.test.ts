@@ -8,7 +8,7 @@ import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { ChosenDecoder } from '../../../../src-main/formats/decoders/decoding.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
 import { fieldAt } from '../../../../src-main/formats/decoders/spans/field-spans.ts'
-import type { PartSpans } from '../../../../src-main/formats/decoders/spans/field-spans.ts'
+import type { FieldPositions } from '../../../../src-main/formats/decoders/spans/field-spans.ts'
 
 const utf8 = new TextEncoder()
 const schemas = readSchemas([
@@ -36,7 +36,7 @@ const schemas = readSchemas([
 
 const reading = (value: ChosenDecoder) => newDecoding({ topic: 'orders', key: 'auto', value, local: schemas })
 
-function spansOf(bytes: Uint8Array, decoder: ChosenDecoder): { spans: PartSpans; text: string } {
+function spansOf(bytes: Uint8Array, decoder: ChosenDecoder): { spans: FieldPositions; text: string } {
   const decoding = reading(decoder)
   const spans = decoding.spans('value', bytes)
   if (typeof spans === 'string') throw new Error(spans)

@@ -7,7 +7,7 @@ import {
   topicConfigBoolean,
   topicConfigList,
   topicConfigNumber,
-  topicConfigs,
+  topicConfigDefinitions,
 } from '../../../../broker-core/kafka/model/topic-configs.ts'
 import { projectFolder, sourceFiles } from '../../../tidy/source-files.ts'
 import { parseLogConfig } from '../../../../broker-core/broker/storage/log-config.ts'
@@ -44,7 +44,7 @@ function samplesOf(type: string, valid: string): { accepted: string[]; refused: 
 
 describe('topic configurations', () => {
   it('match the facts: names, types, defaults, broker properties', () => {
-    const ours = topicConfigs.map(({ name, type, defaultValue, brokerProperty }) => ({
+    const ours = topicConfigDefinitions.map(({ name, type, defaultValue, brokerProperty }) => ({
       name,
       type,
       defaultValue,
@@ -74,19 +74,20 @@ describe('topic configurations', () => {
     const sources = sourceFiles(['broker-core']).filter(file => !file.path.startsWith('broker-core/kafka/model/'))
     const tail = (name: string) => `}${name.slice(name.indexOf('.'))}\``
     const isRead = (name: string) => sources.some(file => file.text.includes(`'${name}'`) || file.text.includes(tail(name)))
-    const withoutEffect = topicConfigs.filter(config => config.withoutEffect === true).map(config => config.name)
-    const obeyed = topicConfigs.map(config => config.name).filter(name => !withoutEffect.includes(name))
+    const withoutEffect = topicConfigDefinitions.filter(config => config.withoutEffect === true).map(config => config.name)
+    const obeyed = topicConfigDefinitions.map(config => config.name).filter(name => !withoutEffect.includes(name))
     expect(obeyed.filter(name => !isRead(name))).toEqual([])
     const page = fs.readFileSync(join(projectFolder, 'docs', 'reference', 'supported.md'), 'utf8')
     const sentence = /^Accepted without effect: (.*)$/m.exec(page)?.[1] ?? ''
     const patterns = [...sentence.matchAll(/`([a-z0-9.]+\.?\*?)`/g)].map(match => match[1] ?? '')
     const isNamed = (name: string) =>
       patterns.some(pattern => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern))
-    expect(topicConfigs.map(config => config.name).filter(isNamed)).toEqual(withoutEffect)
+    expect(topicConfigDefinitions.map(config => config.name).filter(isNamed)).toEqual(withoutEffect)
   })
 
   it('every default is valid', () => {
-    for (const { name, defaultValue } of topicConfigs) expect(topicConfigProblem(name, defaultValue), name).toBeUndefined()
+    for (const { name, defaultValue } of topicConfigDefinitions)
+      expect(topicConfigProblem(name, defaultValue), name).toBeUndefined()
   })
 
   it('values are checked by type and limits', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { findAbsentMembers } from '../../../../src-main/monitoring/diagnosis/groups/absent-members.ts'
-import type { GroupContext } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import type { GroupDiagnosisContext } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 
 const lastMs = 1_000_000
 
@@ -35,7 +35,7 @@ function findAbsence(situation: Situation, elapsedMs: number): string | undefine
     clientActivity: { asOfMs: lastMs + elapsedMs, sinceMs: 0, resumedMs: 0, ...situation.clientActivity },
     progress: { startedMs: 0, watchedSinceMs: 0, ...situation.progress },
   }
-  return findAbsentMembers(context as unknown as GroupContext)[0]?.how
+  return findAbsentMembers(context as unknown as GroupDiagnosisContext)[0]?.how
 }
 
 const member = { disconnectedMs: lastMs }

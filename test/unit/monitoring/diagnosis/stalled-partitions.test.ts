@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { GroupContext, MemberContext } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import type { GroupDiagnosisContext, MemberContext } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import type { PartitionState } from '../../../../src-main/monitoring/diagnosis/groups/partition-state.ts'
 import { findStalledPartitions } from '../../../../src-main/monitoring/diagnosis/groups/stalled-partitions.ts'
 
@@ -22,7 +22,7 @@ function isStalled({ intervalMs, partition, fetched }: Situation, stalledMs: num
     isCommitIntervalKnown: intervalMs !== undefined,
     activity: fetched && { position },
   }
-  return findStalledPartitions({ nowMs } as GroupContext, member as unknown as MemberContext).length > 0
+  return findStalledPartitions({ nowMs } as GroupDiagnosisContext, member as unknown as MemberContext).length > 0
 }
 
 const stopped = { requestedMs: nowMs - 15_000 }

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { toFinding } from '../../../../src-main/monitoring/diagnosis/finding.ts'
 import { isResolved } from '../../../../src-renderer/app/toast-list.tsx'
-import { toast, useToasts } from '../../../../src-renderer/widgets/dialogs/toasts.ts'
+import { showToast, useToasts } from '../../../../src-renderer/widgets/dialogs/toasts.ts'
 import { found } from '../../monitoring/diagnosis/cluster/situations.ts'
 
 it('shows one toast for a cause that several brokers report', () => {
   const cause = { finding: 'no-controller', atMs: 0 }
-  for (const title of ['Broker 1', 'Broker 2']) toast({ level: 'warning', title, detail: '', cause })
-  for (const title of ['Copied', 'Copied']) toast({ level: 'info', title, detail: '' })
+  for (const title of ['Broker 1', 'Broker 2']) showToast({ level: 'warning', title, detail: '', cause })
+  for (const title of ['Copied', 'Copied']) showToast({ level: 'info', title, detail: '' })
   expect(useToasts.getState().toasts.map(({ title }) => title)).toEqual(['Broker 2', 'Copied'])
 })
 

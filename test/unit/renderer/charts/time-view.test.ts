@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import {
   pannedTime,
   toAxisRange,
-  timesOf,
+  axisToTimeRange,
   shortestMs,
   durationMsOf,
   withinLimits,
@@ -34,7 +34,7 @@ describe('the visible period', () => {
     const before = { fromMs: 400_000, toMs: 600_000 }
     const after = zoomedTime(before, limits, 0.5, 450_000)
     expect(after).toEqual({ fromMs: 425_000, toMs: 525_000 })
-    const half = timesOf(rangeBetween(toAxisRange(before), toAxisRange(after), 0.5))
+    const half = axisToTimeRange(rangeBetween(toAxisRange(before), toAxisRange(after), 0.5))
     expect((450_000 - half.fromMs) / durationMsOf(half)).toBeCloseTo(0.25)
   })
 

@@ -4,7 +4,7 @@ import { sumLags, toLag } from '../../../../src-main/contract/lag.ts'
 import type { GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
 import {
   formatLagAsCsv,
-  liveSamplesMax,
+  feedSamplesMax,
   mergeLagHistory,
   noFeed,
   computePartitionGrowth,
@@ -71,11 +71,11 @@ it('shows the lag of a commit past the end as unknown', () => {
 describe('applyLagItem', () => {
   it('keeps a limited number of samples, and the last ones after a failure', () => {
     let feed = applyLagItem(noFeed, { kind: 'history', history: history([sample(0, 1)]) })
-    for (let at = 1; at <= liveSamplesMax + 5; at += 1) feed = applyLagItem(feed, { kind: 'sample', sample: sample(at, at) })
-    expect(feed.history?.samples).toHaveLength(liveSamplesMax)
-    expect(feed.history?.samples.at(-1)?.atMs).toBe(liveSamplesMax + 5)
+    for (let at = 1; at <= feedSamplesMax + 5; at += 1) feed = applyLagItem(feed, { kind: 'sample', sample: sample(at, at) })
+    expect(feed.history?.samples).toHaveLength(feedSamplesMax)
+    expect(feed.history?.samples.at(-1)?.atMs).toBe(feedSamplesMax + 5)
     feed = applyLagItem(feed, { kind: 'failure', failure: { code: 'UNREACHABLE', message: 'gone' }, atMs: 9 })
-    expect([feed.problem?.message, feed.history?.samples.length]).toEqual(['gone', liveSamplesMax])
+    expect([feed.problem?.message, feed.history?.samples.length]).toEqual(['gone', feedSamplesMax])
   })
 })
 

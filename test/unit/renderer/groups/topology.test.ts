@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 import type { StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
-import { nodeMinPx } from '../../../../src-renderer/charts/flow/flow-layout.ts'
+import { nodeMinHeightPx } from '../../../../src-renderer/charts/flow/flow-layout.ts'
 import { shortenRepartitionTopic, shortenStoreName } from '../../../../src-renderer/features/groups/topology/short-names.ts'
 import { buildGraph, chooseDrawn, type GraphNode } from '../../../../src-renderer/features/groups/topology/topology-graph.ts'
 import { layoutTopology } from '../../../../src-renderer/features/groups/topology/topology-layout.ts'
@@ -62,7 +62,7 @@ describe('the drawing', () => {
               box !== slot &&
               box.node !== undefined &&
               box.column === slot.column &&
-              Math.abs(boxY - y) <= (slot.node === undefined ? nodeMinPx / 2 : nodeMinPx),
+              Math.abs(boxY - y) <= (slot.node === undefined ? nodeMinHeightPx / 2 : nodeMinHeightPx),
           ),
         )
         expect(covered).toEqual([])

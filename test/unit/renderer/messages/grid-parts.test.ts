@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { detectFormat } from '../../../../src-renderer/features/messages/grid/row-formats.ts'
-import { parseChain } from '../../../../src-renderer/common/decoders/decoder-options.ts'
+import { parseTypedChain } from '../../../../src-renderer/common/decoders/decoder-options.ts'
 import { decoderTitle } from '../../../../src-renderer/common/decoders/decoder-choice.ts'
 import { emptyLive, liveRowsMax, withTailItem } from '../../../../src-renderer/features/messages/live/use-live.ts'
 import { markParts, textPattern } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
@@ -240,8 +240,8 @@ describe('texts', () => {
       'base64 › gunzip › JSON',
       'shop.Order',
     ])
-    expect(parseChain(' base64>gunzip>json ')).toBe('base64>gunzip>json')
-    for (const text of ['json', 'base64>', 'foo>json', 'base64>empty', '']) expect(parseChain(text)).toBeUndefined()
+    expect(parseTypedChain(' base64>gunzip>json ')).toBe('base64>gunzip>json')
+    for (const text of ['json', 'base64>', 'foo>json', 'base64>empty', '']) expect(parseTypedChain(text)).toBeUndefined()
   })
   it('name the format of the loaded rows', () => {
     const json = row(0, 1, { value: preview('{}', { decoder: 'json', reason: 'starts with {' }) })

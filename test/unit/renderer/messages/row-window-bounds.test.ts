@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Cut, RecordPage, RecordRow } from '../../../../src-main/contract/views/records.ts'
+import type { PageBoundary, RecordPage, RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { emptyWindow, rowKey, rowsHeldMax, withPage } from '../../../../src-renderer/features/messages/reading/row-window.ts'
 import type { RowWindow } from '../../../../src-renderer/features/messages/reading/row-window.ts'
 import { row } from './row-fixtures.ts'
@@ -18,7 +18,7 @@ for (const [index, one] of all.entries()) {
 const ends = partitions.map(partition => next.get(partition) as number)
 
 /** Pages through a topic like the main process, with rows in one order and cuts by partition. */
-function pageFrom(from: Cut, direction: 'forward' | 'backward', count: number): RecordPage {
+function pageFrom(from: PageBoundary, direction: 'forward' | 'backward', count: number): RecordPage {
   const isBefore = (one: RecordRow) => one.offset < (from[partitions.indexOf(one.partition)] as number)
   const rows = direction === 'forward' ? all.filter(one => !isBefore(one)).slice(0, count) : all.filter(isBefore).slice(-count)
   const reached = from.map((offset, index) => {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Cut, RecordPage, RecordRow } from '../../../../src-main/contract/views/records.ts'
+import type { PageBoundary, RecordPage, RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { emptyWindow, rowKey, rowsHeldMax, withPage } from '../../../../src-renderer/features/messages/reading/row-window.ts'
 import type { RowWindow } from '../../../../src-renderer/features/messages/reading/row-window.ts'
 
@@ -15,10 +15,10 @@ function topicOf(length: number) {
     next.set(partition, offset + 1)
     return { partition, offset, timestampMs: index } as RecordRow
   })
-  const cutAt = (index: number): Cut =>
+  const cutAt = (index: number): PageBoundary =>
     partitions.map(partition => rows.slice(0, index).filter(row => row.partition === partition).length)
-  const indexOf = (cut: Cut) => cut.reduce((sum, offset) => sum + offset, 0)
-  const page = (from: Cut, direction: 'forward' | 'backward', count: number): RecordPage => {
+  const indexOf = (cut: PageBoundary) => cut.reduce((sum, offset) => sum + offset, 0)
+  const page = (from: PageBoundary, direction: 'forward' | 'backward', count: number): RecordPage => {
     const at = indexOf(from)
     const [start, end] = direction === 'forward' ? [at, Math.min(length, at + count)] : [Math.max(0, at - count), at]
     return {

@@ -60,7 +60,10 @@ describe('partition cells', () => {
     expect(texts.formatLastStableOffset(partition())).toBe('the end')
     expect(texts.formatLastStableOffset(partition({ lastStableOffset: 5 }))).toBe('5')
     expect(texts.formatLastStableOffset(partition({ lastStableOffset: null, endOffset: null }))).toBe('—')
-    expect([texts.isHeldBack(partition()), texts.isHeldBack(partition({ lastStableOffset: 5 }))]).toEqual([false, true])
+    expect([texts.hasOpenTransaction(partition()), texts.hasOpenTransaction(partition({ lastStableOffset: 5 }))]).toEqual([
+      false,
+      true,
+    ])
   })
 })
 

@@ -14,7 +14,7 @@ import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-
 import { allApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import { markOver } from '../../../../broker-core/traffic/faults/active-fault.ts'
 import type { Fault } from '../../../../broker-core/traffic/faults/fault.ts'
-import { lingerMs } from '../../../../broker-core/traffic/proxy/broker-link.ts'
+import { closeTimeoutMs } from '../../../../broker-core/traffic/proxy/broker-link.ts'
 import { evictAfterMs } from '../../../../broker-core/traffic/proxy/frame-budget.ts'
 import { validateProxyFault } from '../../../../broker-core/traffic/faults/validate-fault.ts'
 import { batchOf } from '../../../helpers/broker-conversation.ts'
@@ -55,7 +55,7 @@ describe('closing', () => {
     const { broker, client } = await scriptedScene()
     client.send(heartbeat, 0)
     client.socket.end()
-    await expect.poll(() => broker.asked[0]?.socket.readableEnded, { timeout: lingerMs / 2 }).toBe(true)
+    await expect.poll(() => broker.asked[0]?.socket.readableEnded, { timeout: closeTimeoutMs / 2 }).toBe(true)
   })
 
   it('delivers the last response when the broker closes the connection', async () => {

@@ -1,6 +1,6 @@
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer as decideOnlyToReply, replyTo } from '../../runtime/machine.ts'
+import { replyWithoutChange, replyTo } from '../../runtime/machine.ts'
 import type { CommitOffsetsCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { absentGroupRefusal, writeOffsets } from '../offsets/commit.ts'
@@ -21,7 +21,7 @@ export function decideCommit(
   settings: GroupSettings,
 ): GroupDecision {
   const refusal = group === undefined ? absentGroupRefusal(command) : findCommitError(group, command)
-  if (refusal !== undefined) return decideOnlyToReply(command.ticket, refusal)
+  if (refusal !== undefined) return replyWithoutChange(command.ticket, refusal)
   const isNewGroup = group === undefined
   // A draft collects the changes to the group. Here, those are its creation and the member's renewed session.
   const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, isNewGroup)

@@ -7,7 +7,7 @@
 
 import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer as respondWithoutChange } from '../../runtime/machine.ts'
+import { replyWithoutChange } from '../../runtime/machine.ts'
 import type { JoinCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { type GroupSettings, newMemberJoinTimeoutMs } from '../settings.ts'
@@ -38,7 +38,7 @@ export function decideJoin(
   settings: GroupSettings,
 ): GroupDecision {
   const { memberId, ticket } = command
-  const reject = (error: KafkaErrorName): GroupDecision => respondWithoutChange(ticket, joinRefusal(error, memberId))
+  const reject = (error: KafkaErrorName): GroupDecision => replyWithoutChange(ticket, joinRefusal(error, memberId))
   const validationError = validateClassicJoin(command, settings)
   if (validationError !== undefined) return reject(validationError)
   const isNewGroup = existingGroup === undefined

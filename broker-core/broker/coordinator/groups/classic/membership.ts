@@ -3,7 +3,7 @@
 // A pending member has been given a member id (MEMBER_ID_REQUIRED), but has not joined with it yet.
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer as replyOnly, noChange } from '../../runtime/machine.ts'
+import { replyWithoutChange, noChange } from '../../runtime/machine.ts'
 import type { HeartbeatCommand, LeaveCommand, LeaveReply, MemberIdentity } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupSettings } from '../settings.ts'
@@ -13,11 +13,11 @@ import { rebalanceOrCompleteJoin } from './rebalance.ts'
 
 /** Handles Heartbeat. The errors follow the table in docs/rules/groups.md. */
 export function decideHeartbeat(group: ClassicGroup | undefined, command: HeartbeatCommand, nowMs: number): GroupDecision {
-  if (command.groupId === '') return replyOnly(command.ticket, 'INVALID_GROUP_ID')
-  if (group === undefined) return replyOnly(command.ticket, 'UNKNOWN_MEMBER_ID')
+  if (command.groupId === '') return replyWithoutChange(command.ticket, 'INVALID_GROUP_ID')
+  if (group === undefined) return replyWithoutChange(command.ticket, 'UNKNOWN_MEMBER_ID')
   const memberError = memberRefusal(group, command)
-  if (memberError !== undefined) return replyOnly(command.ticket, memberError)
-  if (command.generationId !== group.generationId) return replyOnly(command.ticket, 'ILLEGAL_GENERATION')
+  if (memberError !== undefined) return replyWithoutChange(command.ticket, memberError)
+  if (command.generationId !== group.generationId) return replyWithoutChange(command.ticket, 'ILLEGAL_GENERATION')
   const draft = new ClassicDraft(group, nowMs)
   touchSession(draft, command.memberId)
   draft.reply(command.ticket, chooseHeartbeatError(group))
@@ -52,10 +52,10 @@ export function decideLeave(
   nowMs: number,
   settings: GroupSettings,
 ): GroupDecision {
-  if (command.groupId === '') return replyOnly(command.ticket, { error: 'INVALID_GROUP_ID', members: [] })
+  if (command.groupId === '') return replyWithoutChange(command.ticket, { error: 'INVALID_GROUP_ID', members: [] })
   if (group === undefined) {
     const members = command.members.map(member => ({ ...member, error: 'UNKNOWN_MEMBER_ID' as const }))
-    return replyOnly(command.ticket, { error: 'NONE', members })
+    return replyWithoutChange(command.ticket, { error: 'NONE', members })
   }
   const draft = new ClassicDraft(group, nowMs)
   const members: LeaveReply['members'][number][] = []

@@ -2,7 +2,7 @@
 // timers, which a `ClassicDraft` collects. A *ticket* identifies a request that is waiting for its response.
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer } from '../../runtime/machine.ts'
+import { replyWithoutChange } from '../../runtime/machine.ts'
 import type { SyncCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { type ClassicGroup, memberRefusal, noBytes } from './classic-group.ts'
@@ -11,15 +11,16 @@ import { ClassicDraft, syncedReply, syncRefusal, withoutTickets } from './draft.
 /** SyncGroup: GRP-09, GRP-13. */
 export function decideSync(group: ClassicGroup | undefined, command: SyncCommand, nowMs: number): GroupDecision {
   const error = findSyncError(group, command)
-  if (group === undefined || error !== undefined) return answer(command.ticket, syncRefusal(error ?? 'UNKNOWN_MEMBER_ID'))
+  if (group === undefined || error !== undefined)
+    return replyWithoutChange(command.ticket, syncRefusal(error ?? 'UNKNOWN_MEMBER_ID'))
   const draft = new ClassicDraft(group, nowMs)
   const member = group.members.get(command.memberId)
   switch (group.state) {
     case 'Empty':
     case 'Dead':
-      return answer(command.ticket, syncRefusal('UNKNOWN_MEMBER_ID'))
+      return replyWithoutChange(command.ticket, syncRefusal('UNKNOWN_MEMBER_ID'))
     case 'PreparingRebalance':
-      return answer(command.ticket, syncRefusal('REBALANCE_IN_PROGRESS'))
+      return replyWithoutChange(command.ticket, syncRefusal('REBALANCE_IN_PROGRESS'))
     case 'CompletingRebalance':
       awaitAssignment(draft, command)
       if (group.leaderId === command.memberId) applyAssignment(draft, command)

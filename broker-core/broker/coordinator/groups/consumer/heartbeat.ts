@@ -4,7 +4,7 @@
 // Three member epochs have a special meaning: 0 joins (`joinEpoch`), -1 leaves (`leaveEpoch`), and -2 leaves temporarily
 // (`staticLeaveEpoch`).
 
-import { answer as respondWithoutChange } from '../../runtime/machine.ts'
+import { replyWithoutChange } from '../../runtime/machine.ts'
 import { type GroupContext, sessionTimeoutMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat, type GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
@@ -38,7 +38,7 @@ export function decideConsumerHeartbeat(
   context: GroupContext,
 ): GroupDecision {
   const { group } = lookup
-  const reject = (reply: GroupHeartbeatReply): GroupDecision => respondWithoutChange(command.ticket, reply)
+  const reject = (reply: GroupHeartbeatReply): GroupDecision => replyWithoutChange(command.ticket, reply)
   const isLeaving = command.memberEpoch === leaveEpoch || command.memberEpoch === staticLeaveEpoch
   if (isLeaving) {
     if (group === undefined) return reject(refusedHeartbeat('GROUP_ID_NOT_FOUND'))

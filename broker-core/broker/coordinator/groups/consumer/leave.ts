@@ -1,8 +1,8 @@
 // Removes members from a consumer group (KIP-848) when they leave or time out. Changes are recorded in a *draft*, a working copy
 // of the group, and returned as a *decision*: records to write, timers and the response.
-// A *ticket* identifies the request to respond to. `answer` is a decision with only a response, and `noChange` is an empty one.
+// A *ticket* identifies the request to respond to.
 
-import { answer, noChange } from '../../runtime/machine.ts'
+import { replyWithoutChange, noChange } from '../../runtime/machine.ts'
 import { type GroupContext, sessionTimeoutMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
@@ -24,8 +24,8 @@ export function decideConsumerLeave(
   // A static member is looked up by its instance id. If that now belongs to another member id, a newer instance has replaced the sender.
   const currentMemberId = instanceId === null ? memberId : group.staticMembers.get(instanceId)
   const member = currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
-  if (member === undefined) return answer(ticket, buildLeaveReply('UNKNOWN_MEMBER_ID', memberId))
-  if (member.memberId !== memberId) return answer(ticket, buildLeaveReply('FENCED_INSTANCE_ID', memberId))
+  if (member === undefined) return replyWithoutChange(ticket, buildLeaveReply('UNKNOWN_MEMBER_ID', memberId))
+  if (member.memberId !== memberId) return replyWithoutChange(ticket, buildLeaveReply('FENCED_INSTANCE_ID', memberId))
   const draft = new ConsumerDraft(group, command.groupId)
   const isTemporary = memberEpoch === staticLeaveEpoch
   if (isTemporary) {

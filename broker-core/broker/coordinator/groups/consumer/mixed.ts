@@ -8,7 +8,7 @@
 
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
-import { answer as respondOnly } from '../../runtime/machine.ts'
+import { replyWithoutChange } from '../../runtime/machine.ts'
 import type { JoinReply } from '../classic/classic-group.ts'
 import { joinRefusal, syncRefusal } from '../classic/draft.ts'
 import { decodeClassicSubscription } from '../classic/subscribed-topics.ts'
@@ -36,7 +36,8 @@ const isWaitingForOthersToRevoke = (member: ConsumerMember): boolean => member.s
 /** JoinGroup: adds or updates the member, reconciles its assignment, and responds at once. */
 export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { caller, groupInstanceId, ticket } = command
-  const reject = (error: KafkaErrorName, memberId: string): GroupDecision => respondOnly(ticket, joinRefusal(error, memberId))
+  const reject = (error: KafkaErrorName, memberId: string): GroupDecision =>
+    replyWithoutChange(ticket, joinRefusal(error, memberId))
   // Each protocol is an assignor that the client supports. Its metadata is the client's encoded subscription.
   const [preferredProtocol] = command.protocols
   const subscription = preferredProtocol && decodeClassicSubscription(preferredProtocol.metadata)
@@ -101,12 +102,12 @@ function findClassicMember(group: ConsumerGroup, identity: MemberIdentity): Cons
 export function decideMixedSync(group: ConsumerGroup, command: SyncCommand, { metadata }: GroupContext): GroupDecision {
   const { protocolName, protocolType, ticket } = command
   const member = findClassicMember(group, command)
-  if (typeof member === 'string') return respondOnly(ticket, syncRefusal(member))
-  if (command.generationId !== member.epoch) return respondOnly(ticket, syncRefusal('ILLEGAL_GENERATION'))
+  if (typeof member === 'string') return replyWithoutChange(ticket, syncRefusal(member))
+  if (command.generationId !== member.epoch) return replyWithoutChange(ticket, syncRefusal('ILLEGAL_GENERATION'))
   const protocol = member.classic?.protocols[0]
   const isOtherType = protocolType !== null && protocolType !== consumerProtocolType
   const isOtherName = protocolName !== null && protocolName !== protocol?.name
-  if (isOtherType || isOtherName) return respondOnly(ticket, syncRefusal('INCONSISTENT_GROUP_PROTOCOL'))
+  if (isOtherType || isOtherName) return replyWithoutChange(ticket, syncRefusal('INCONSISTENT_GROUP_PROTOCOL'))
   const draft = new ConsumerDraft(group, command.groupId)
   draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? 0)
   // A member that must revoke partitions gets its assignment even in an older epoch, because that tells it what to give up.
@@ -133,8 +134,8 @@ export function decideMixedHeartbeat(
   context: GroupContext,
 ): GroupDecision {
   const member = findClassicMember(group, command)
-  if (typeof member === 'string') return respondOnly(command.ticket, member)
-  if (command.generationId !== member.epoch) return respondOnly(command.ticket, 'ILLEGAL_GENERATION')
+  if (typeof member === 'string') return replyWithoutChange(command.ticket, member)
+  if (command.generationId !== member.epoch) return replyWithoutChange(command.ticket, 'ILLEGAL_GENERATION')
   const draft = new ConsumerDraft(group, command.groupId)
   refreshEpoch(draft, context, nowMs, { hasChangedMembers: false })
   draft.renewSession(member.memberId, member.classic?.sessionTimeoutMs ?? 0)

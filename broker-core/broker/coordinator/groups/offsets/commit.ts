@@ -2,7 +2,7 @@
 // `__consumer_offsets` before it responds. A command's `ticket` identifies the request to respond to, and its `producer` is only set
 // for a transactional commit.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer, replyTo } from '../../runtime/machine.ts'
+import { replyWithoutChange, replyTo } from '../../runtime/machine.ts'
 import type { CommitOffsetsCommand, OffsetInCommit } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { EpochMember } from '../common/member-checks.ts'
@@ -62,10 +62,10 @@ export function decideMemberCommit(
   settings: GroupSettings,
 ): GroupDecision {
   const error = checkCommitter(group, command)
-  if (error !== undefined) return answer(command.ticket, error)
+  if (error !== undefined) return replyWithoutChange(command.ticket, error)
   const { errors, facts } = writeOffsets(command, nowMs, settings, createStaleOffsetCheck(group, command))
   // As in Kafka, one stale offset fails the whole request, so that a transaction never contains only some of a member's offsets.
-  if (errors.includes('STALE_MEMBER_EPOCH')) return answer(command.ticket, 'STALE_MEMBER_EPOCH')
+  if (errors.includes('STALE_MEMBER_EPOCH')) return replyWithoutChange(command.ticket, 'STALE_MEMBER_EPOCH')
   return { facts, replies: [replyTo(command.ticket, errors)], timers: [], effects: [] }
 }
 

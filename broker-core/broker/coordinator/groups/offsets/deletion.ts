@@ -3,7 +3,7 @@
 // A command's `ticket` identifies the request that is waiting for the reply.
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
-import { answer as replyWithoutWriting, replyTo } from '../../runtime/machine.ts'
+import { replyWithoutChange, replyTo } from '../../runtime/machine.ts'
 import type { DeleteGroupCommand, DeleteOffsetsCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupFact } from '../facts.ts'
@@ -23,11 +23,11 @@ const createOffsetTombstone = (groupId: string, topic: string, partition: number
 /** Deletes the offsets of topics that no member subscribes to. The reply has one error code for each requested partition. */
 export function decideDeleteOffsets(state: GroupsState, command: DeleteOffsetsCommand): GroupDecision {
   const group = state.groups.get(command.groupId)
-  if (group === undefined) return replyWithoutWriting(command.ticket, 'GROUP_ID_NOT_FOUND')
+  if (group === undefined) return replyWithoutChange(command.ticket, 'GROUP_ID_NOT_FOUND')
   const hasMembers = !isEmptyGroup(group)
   // With another protocol type, such as Connect's, the coordinator cannot tell which topics the members are using.
   const hasKnownTopics = group.type === 'streams' || protocolTypeOf(group) === consumerProtocolType
-  if (hasMembers && !hasKnownTopics) return replyWithoutWriting(command.ticket, 'NON_EMPTY_GROUP')
+  if (hasMembers && !hasKnownTopics) return replyWithoutChange(command.ticket, 'NON_EMPTY_GROUP')
   const tombstones: GroupFact[] = []
   const errors: KafkaErrorName[] = []
   for (const { topic, partition } of command.partitions) {
@@ -47,13 +47,13 @@ const hasOffset = ({ offsets }: GroupsState, groupId: string, topic: string, par
 /** Deletes an empty group together with its offsets. */
 export function decideDeleteGroup(state: GroupsState, command: DeleteGroupCommand): GroupDecision {
   const group = state.groups.get(command.groupId)
-  if (command.groupId === '') return replyWithoutWriting(command.ticket, 'INVALID_GROUP_ID')
-  if (group === undefined) return replyWithoutWriting(command.ticket, 'GROUP_ID_NOT_FOUND')
-  if (!isEmptyGroup(group)) return replyWithoutWriting(command.ticket, 'NON_EMPTY_GROUP')
+  if (command.groupId === '') return replyWithoutChange(command.ticket, 'INVALID_GROUP_ID')
+  if (group === undefined) return replyWithoutChange(command.ticket, 'GROUP_ID_NOT_FOUND')
+  if (!isEmptyGroup(group)) return replyWithoutChange(command.ticket, 'NON_EMPTY_GROUP')
   // A share group's ledger lists the topics for which the share coordinators hold state.
   const hasShareState = group.type === 'share' && topicIdsIn(group.ledger).length > 0
   // This result does not reach the client. The caller has the share coordinators delete that state, and then tries again.
-  if (hasShareState) return replyWithoutWriting(command.ticket, 'has-share-state')
+  if (hasShareState) return replyWithoutChange(command.ticket, 'has-share-state')
   const tombstones = [...offsetTombstones(state, command.groupId), ...groupTombstones(group)]
   return { facts: tombstones, replies: [replyTo(command.ticket, 'NONE')], timers: [], effects: [] }
 }

@@ -1,4 +1,4 @@
-import type { FactProducer as ProducerIdAndEpoch } from '../../runtime/machine.ts'
+import type { ProducerIdAndEpoch } from '../../../../kafka/model/ids.ts'
 
 /** A committed offset as it is stored. */
 export interface StoredOffset {

@@ -7,7 +7,7 @@
 // Nothing is changed here. Each command yields a decision: the records to write (facts), the replies and the timers. A draft, which is a
 // working copy of the group, collects them. A command's `ticket` identifies the caller that is waiting for the reply.
 
-import { answer as replyOnly, noChange } from '../../runtime/machine.ts'
+import { replyWithoutChange, noChange } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
@@ -73,11 +73,11 @@ export const noShareGroup = (state: GroupsState, groupId: string): Required<Shar
 export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal): GroupDecision {
   switch (command.kind) {
     case 'share-heartbeat':
-      return replyOnly(command.ticket, refusedHeartbeat(refusal.error, refusal.message))
+      return replyWithoutChange(command.ticket, refusedHeartbeat(refusal.error, refusal.message))
     case 'share-plan':
-      return replyOnly(command.ticket, refusal)
+      return replyWithoutChange(command.ticket, refusal)
     case 'share-done':
-      return replyOnly(command.ticket, refusal.error)
+      return replyWithoutChange(command.ticket, refusal.error)
     default:
       return noChange
   }

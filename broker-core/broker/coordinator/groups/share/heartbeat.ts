@@ -2,7 +2,7 @@
 // The steps work on a `draft`, a working copy of the group. `draft.emit` applies a change to `draft.group`, and queues its record.
 // Comments such as SH-01 refer to the rules in docs/rules.
 
-import { answer, type Ticket } from '../../runtime/machine.ts'
+import { replyWithoutChange, type Ticket } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
@@ -46,7 +46,7 @@ export function decideShareHeartbeat(
 ): GroupDecision {
   const { groupId, memberId, ticket } = command
   const errorReply = validateMember(group, command, context)
-  if (errorReply !== undefined) return answer(ticket, errorReply)
+  if (errorReply !== undefined) return replyWithoutChange(ticket, errorReply)
   const draft = new ShareDraft(group)
   if (command.memberEpoch === leaveEpoch) {
     removeShareMember(draft, memberId)

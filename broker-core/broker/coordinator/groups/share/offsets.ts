@@ -101,7 +101,7 @@ function computeLag({ startOffset, deliveryCompleteCount }: ShareStateSummary, e
 }
 
 /** Handles AlterShareGroupOffsets (SH-11). The lowest valid start offset is -1, which means that the partition has none. */
-export async function alterShareOffsets(
+export async function handleAlterShareOffsets(
   parts: ShareParts,
   groupId: string,
   requestedTopics: readonly ShareTopic<WantedStart>[],
@@ -140,7 +140,7 @@ const stillDeletingError = {
 } as const
 
 /** Handles DeleteShareGroupOffsets (SH-11). */
-export async function deleteShareOffsets(
+export async function handleDeleteShareOffsets(
   parts: ShareParts,
   groupId: string,
   topicNames: readonly string[],

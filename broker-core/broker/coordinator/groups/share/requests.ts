@@ -1,6 +1,12 @@
 import type { ShareHeartbeat } from './commands.ts'
 import { describeShareGroup, shareHeartbeat, type ShareParts } from './members.ts'
-import { alterShareOffsets, deleteShareOffsets, describeShareOffsets, type ShareTopic, type WantedStart } from './offsets.ts'
+import {
+  handleAlterShareOffsets,
+  handleDeleteShareOffsets,
+  describeShareOffsets,
+  type ShareTopic,
+  type WantedStart,
+} from './offsets.ts'
 
 /** The group coordinator's handlers for share group requests, each bound to the dependencies that it needs (`parts`). */
 export const shareRequests = (parts: ShareParts) => ({
@@ -8,8 +14,9 @@ export const shareRequests = (parts: ShareParts) => ({
   describeShareGroup: (groupId: string) => describeShareGroup(parts, groupId),
   describeShareOffsets: (groupId: string, topics: readonly ShareTopic<number>[] | null) =>
     describeShareOffsets(parts, groupId, topics),
-  alterShareOffsets: (groupId: string, topics: readonly ShareTopic<WantedStart>[]) => alterShareOffsets(parts, groupId, topics),
-  deleteShareOffsets: (groupId: string, topicNames: readonly string[]) => deleteShareOffsets(parts, groupId, topicNames),
+  alterShareOffsets: (groupId: string, topics: readonly ShareTopic<WantedStart>[]) =>
+    handleAlterShareOffsets(parts, groupId, topics),
+  deleteShareOffsets: (groupId: string, topicNames: readonly string[]) => handleDeleteShareOffsets(parts, groupId, topicNames),
 })
 
 export type ShareRequests = ReturnType<typeof shareRequests>

@@ -4,7 +4,7 @@ import { unlessMalformed } from '../../../../kafka/base/bytes/wire-format-error.
 import { decodeVersioned, encodeVersioned, message, type MessageOf } from '../../../../kafka/protocol/message.ts'
 import { bytes } from '../../../../kafka/protocol/schema/primitives.ts'
 import { topologyDescription } from '../../../../kafka/protocol/streams-group-parts.ts'
-import { answer } from '../../runtime/machine.ts'
+import { replyWithoutChange } from '../../runtime/machine.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { DescriptionCommand } from './commands.ts'
 import { StreamsDraft } from './draft.ts'
@@ -27,12 +27,12 @@ export const decodeDescription = (stored: Uint8Array): TopologyDescription | und
 export function decideDescription(group: StreamsGroup | undefined, command: DescriptionCommand): GroupDecision {
   const { ticket, groupId, description } = command
   if (group?.topology === undefined)
-    return answer(ticket, { error: 'GROUP_ID_NOT_FOUND', message: 'There is no such streams group.' })
+    return replyWithoutChange(ticket, { error: 'GROUP_ID_NOT_FOUND', message: 'There is no such streams group.' })
   const { topology } = group
   if (!group.members.has(command.memberId))
-    return answer(ticket, { error: 'UNKNOWN_MEMBER_ID', message: 'The member is not in the group.' })
+    return replyWithoutChange(ticket, { error: 'UNKNOWN_MEMBER_ID', message: 'The member is not in the group.' })
   if (command.topologyEpoch !== topology.epoch)
-    return answer(ticket, { error: 'INVALID_REQUEST', message: `The group has topology epoch ${topology.epoch}.` })
+    return replyWithoutChange(ticket, { error: 'INVALID_REQUEST', message: `The group has topology epoch ${topology.epoch}.` })
   const draft = new StreamsDraft(group)
   if (description.length > descriptionBytesMax) {
     // Writing the topology alone removes the stored description, which may be that of an earlier version of the application.

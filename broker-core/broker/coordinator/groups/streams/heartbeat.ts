@@ -5,7 +5,7 @@
 // The result is a decision for the coordinator to carry out: the facts, the timers to set, and the response. A `ticket` identifies the
 // request that the response belongs to.
 
-import { answer as respondWithoutChange } from '../../runtime/machine.ts'
+import { replyWithoutChange } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { checkMember, type Rejection } from '../common/member-checks.ts'
@@ -31,7 +31,7 @@ export function decideStreamsHeartbeat(
   nowMs: number,
   context: GroupContext,
 ): GroupDecision {
-  const reject = (rejection: Rejection): GroupDecision => respondWithoutChange(command.ticket, rejectHeartbeat(rejection))
+  const reject = (rejection: Rejection): GroupDecision => replyWithoutChange(command.ticket, rejectHeartbeat(rejection))
   const draft = startDraft(existingGroup, command)
   if (draft === undefined) return reject(describeMissingGroup(command.groupId, existingGroup))
   // A request has all three lists of tasks (active, standby and warm-up) or none of them. They are converted to the form of a consumer's

@@ -5,7 +5,7 @@ import type { Rejection } from '../common/member-checks.ts'
 import { joinEpoch, staticLeaveEpoch } from '../common/members.ts'
 import type { StreamsHeartbeat } from './commands.ts'
 import { taskRoles } from './tasks.ts'
-import { subtopologiesMax, type Subtopology, summarize, tasksMax, type Topology } from './topology.ts'
+import { subtopologiesMax, type SubtopologyRecord, summarize, tasksMax, type Topology } from './topology.ts'
 
 /** STR-01, STR-02: validates a StreamsGroupHeartbeat request, as far as that is possible without the state of its group. */
 export function checkHeartbeat(request: StreamsHeartbeat): Rejection | undefined {
@@ -50,7 +50,7 @@ function findTopologyProblem({ epoch, subtopologies }: Topology): string | undef
 /** Error messages are truncated, because they quote names from the request, which can be very long. */
 const messageLengthMax = 500
 
-function findSubtopologyProblem(subtopology: Subtopology): string | undefined {
+function findSubtopologyProblem(subtopology: SubtopologyRecord): string | undefined {
   const { sourceTopics, repartitionSourceTopics } = subtopology
   const subject = `Subtopology ${subtopology.subtopologyId.slice(0, messageLengthMax)}`
   if (listInputTopics(subtopology).length === 0) return `${subject} has no source topic.`

@@ -6,8 +6,8 @@ import type { streamsGroupTopologyRecord } from '../../../../kafka/protocol/pers
 import { listInputTopics, type streamsStatus } from '../../../../kafka/protocol/streams-group-parts.ts'
 
 export type Topology = RecordValueOf<typeof streamsGroupTopologyRecord>
-export type Subtopology = Topology['subtopologies'][number]
-export type InternalTopic = Subtopology['stateChangelogTopics'][number]
+export type SubtopologyRecord = Topology['subtopologies'][number]
+export type InternalTopic = SubtopologyRecord['stateChangelogTopics'][number]
 
 /** Kafka has no such limits. We need them because a member's tasks must fit into one record, and resolving can take quadratic time. */
 export const subtopologiesMax = 5_000
@@ -19,7 +19,7 @@ interface TopologyProblem {
   readonly detail: string
 }
 
-interface ResolvedSubtopology extends Subtopology {
+interface ResolvedSubtopology extends SubtopologyRecord {
   readonly taskCount: number
 }
 
@@ -52,7 +52,7 @@ export function findConsumingSubtopology(topology: Topology | undefined, topic: 
  * Sorts the subtopologies by number, which puts upstream ones first, because Kafka Streams numbers them in that order. The numbers are
  * strings, so their lengths are compared first: `9` comes before `10`.
  */
-export const sortSubtopologies = ({ subtopologies }: Topology): Subtopology[] =>
+export const sortSubtopologies = ({ subtopologies }: Topology): SubtopologyRecord[] =>
   subtopologies.toSorted(({ subtopologyId: a }, { subtopologyId: b }) => a.length - b.length || (a < b ? -1 : 1))
 
 const namesShownMax = 3
@@ -114,7 +114,7 @@ const findMax = (counts: readonly number[]): number => counts.reduce((a, b) => M
  * subtopology that produces to the topic. Foreign-key joins form cycles, so only the inputs whose counts are already known are used.
  */
 function deriveRepartitionCounts(
-  subtopologies: readonly Subtopology[],
+  subtopologies: readonly SubtopologyRecord[],
   findExistingCount: PartitionCountLookup,
 ): Map<string, number> {
   const topicsWithDeclaredCount = subtopologies.flatMap(it => it.repartitionSourceTopics).filter(it => it.partitions > 0)
@@ -122,7 +122,7 @@ function deriveRepartitionCounts(
   // Each pass resolves the subtopologies that have an input with a known count. That can make the inputs of others known.
   let waiting = subtopologies
   for (;;) {
-    const stillWaiting: Subtopology[] = []
+    const stillWaiting: SubtopologyRecord[] = []
     for (const subtopology of waiting) {
       const count = findLargestKnownInput(subtopology, repartitionCounts, findExistingCount)
       if (count === undefined) {
@@ -139,7 +139,7 @@ function deriveRepartitionCounts(
 
 /** Returns the largest partition count among the subtopology's input topics, or undefined if none of their counts is known yet. */
 function findLargestKnownInput(
-  { sourceTopics, repartitionSourceTopics }: Subtopology,
+  { sourceTopics, repartitionSourceTopics }: SubtopologyRecord,
   repartitionCounts: ReadonlyMap<string, number>,
   findExistingCount: PartitionCountLookup,
 ): number | undefined {
@@ -156,7 +156,7 @@ function findLargestKnownInput(
  * error message if the inputs whose counts are fixed disagree.
  */
 function enforceCopartitioning(
-  subtopology: Subtopology,
+  subtopology: SubtopologyRecord,
   repartitionCounts: Map<string, number>,
   countOf: (name: string) => number,
 ): string | undefined {

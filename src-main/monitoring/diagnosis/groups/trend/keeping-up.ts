@@ -8,7 +8,7 @@ import { plural } from '../../../../shared/text/numbers.ts'
 import { isShareGroup } from '../../../../shared/wording/member-name.ts'
 import { plainVerdict } from '../../finding.ts'
 import { formatSeconds, joinSentences } from '../../wording.ts'
-import type { GroupContext } from '../group-context.ts'
+import type { GroupDiagnosisContext } from '../group-context.ts'
 import type { Committer } from '../commit-interval.ts'
 import { describeLag, formatRecordRate } from '../group-draft.ts'
 import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from '../lag-text.ts'
@@ -25,10 +25,10 @@ export const rareCommitIntervalMs = 10_000
 export const commitJitterFactor = 1.25
 const commitSlackMs = 2_000
 
-export const isKeepingUp = (context: GroupContext): boolean => judgeKeepingUp(context)?.tone === 'good'
+export const isKeepingUp = (context: GroupDiagnosisContext): boolean => judgeKeepingUp(context)?.tone === 'good'
 
 /** Returns undefined if the group has more lag than its traffic, its commit interval or an open transaction explains. */
-export function judgeKeepingUp(context: GroupContext): Verdict | undefined {
+export function judgeKeepingUp(context: GroupDiagnosisContext): Verdict | undefined {
   const schedule = findCommitSchedule(context)
   const isLagNormal = isLagSmall(context) || fitsCommitInterval(context, schedule) || isBetweenRareCommits(context, schedule)
   if (!isLagNormal) return judgeTransactionWait(context)
@@ -48,7 +48,7 @@ interface CommitSchedule {
   readonly isRare: boolean
 }
 
-function findCommitSchedule({ members, unassigned, progress: offsetHistory }: GroupContext): CommitSchedule {
+function findCommitSchedule({ members, unassigned, progress: offsetHistory }: GroupDiagnosisContext): CommitSchedule {
   // A committer is whoever commits some of the partitions. `unassigned` stands for those that no member owns, because a consumer outside
   // the group may commit them.
   const committers = [...members, unassigned]
@@ -71,14 +71,14 @@ function commitsOnTime({ partitions, commitIntervalMs }: Committer): boolean {
 }
 
 /** Only a few records, or a few seconds of traffic, are waiting, and none for long. */
-function isLagSmall(context: GroupContext): boolean {
+function isLagSmall(context: GroupDiagnosisContext): boolean {
   const normalLag = Math.max(negligibleLag, (context.produceRate ?? 0) * normalLagSeconds)
   return context.waitingRecords <= normalLag && findLongestStallMs(context.partitions) < minStallThresholdMs
 }
 
 /** No more records are waiting than arrive between two commits, plus the normal lag. */
 function fitsCommitInterval(
-  { waitingRecords, produceRate }: GroupContext,
+  { waitingRecords, produceRate }: GroupDiagnosisContext,
   { isOnTime, usualIntervalMs }: CommitSchedule,
 ): boolean {
   const recordsPerInterval = (produceRate ?? 0) * (usualIntervalMs / 1_000 + normalLagSeconds)
@@ -86,17 +86,20 @@ function fitsCommitInterval(
 }
 
 /** Any number of records may be waiting for a commit that is rare but regular, for example after a burst. */
-const isBetweenRareCommits = (context: GroupContext, { isRare, usualIntervalMs }: CommitSchedule): boolean =>
+const isBetweenRareCommits = (context: GroupDiagnosisContext, { isRare, usualIntervalMs }: CommitSchedule): boolean =>
   isRare && findLongestStallMs(context.partitions) <= 2 * usualIntervalMs
 
 /** Explains a lag that is due to rare commits. Empty for any other lag. */
-function describeRareCommits({ detail, waitingRecords }: GroupContext, { isRare, lastIntervalMs }: CommitSchedule): string {
+function describeRareCommits(
+  { detail, waitingRecords }: GroupDiagnosisContext,
+  { isRare, lastIntervalMs }: CommitSchedule,
+): string {
   if (waitingRecords === 0 || isShareGroup(detail.summary)) return ''
   const isStillRare = isRare && lastIntervalMs >= rareCommitIntervalMs
   return isStillRare ? `Last commit interval: ${formatSeconds(lastIntervalMs)}.` : ''
 }
 
-function describeConsumption(context: GroupContext): string {
+function describeConsumption(context: GroupDiagnosisContext): string {
   const { partitions, consumeRate, waitingRecords } = context
   if (consumeRate !== null && consumeRate > 0) return `It consumes ${formatRecordRate(consumeRate)}.`
   if (waitingRecords === 0) return `It has consumed all records of ${plural(partitions.length, 'partition')}.`
@@ -107,7 +110,7 @@ function describeConsumption(context: GroupContext): string {
  * Returns a verdict if the group's only lag is in partitions where it is waiting for an open transaction. Another check reports a
  * transaction that stays open for too long.
  */
-function judgeTransactionWait(context: GroupContext): Verdict | undefined {
+function judgeTransactionWait(context: GroupDiagnosisContext): Verdict | undefined {
   const { partitions } = context
   const transaction = partitions.find(it => it.openTransaction !== undefined)?.openTransaction
   if (transaction === undefined) return undefined
@@ -124,7 +127,7 @@ function judgeTransactionWait(context: GroupContext): Verdict | undefined {
       )
 }
 
-function describePartlyUnknownLag(context: GroupContext): Verdict {
+function describePartlyUnknownLag(context: GroupDiagnosisContext): Verdict {
   const headline =
     context.detail.summary.lag.kind === 'at-least' ? `The lag is ${describeLag(context)}.` : 'The lag is partly unknown.'
   return plainVerdict('info', headline, describeUnknownLag(context.partitions))

@@ -5,7 +5,7 @@
 // A lag has a size in records, and an age (`lagMs`), which is that of the oldest unconsumed record.
 import { secondsToCatchUp, type LagTrend } from '../../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../../contract/views/findings.ts'
-import type { GroupSummary, ListedGroup } from '../../../../contract/views/groups.ts'
+import type { GroupSummary, DiagnosedGroupSummary } from '../../../../contract/views/groups.ts'
 import type { GroupLagTracker } from '../../../../sampling/groups/group-lag.ts'
 import { findLowestPossibleChange, growsThroughout, type LagChange, measureLagChange } from './lag-change.ts'
 import { assumedCommitIntervalMs, computeDurationMs, type LagPoint, type LagTotal, toLagPoints } from './lag-points.ts'
@@ -132,7 +132,7 @@ export function listTrendTotals(tracker: TotalsSource | undefined): readonly Lag
   return isResetWithinTotals ? totals.slice(lastIndexBeforeReset + 1) : totals
 }
 
-type ListedTrend = Pick<ListedGroup, 'trend' | 'trendPerSecond' | 'secondsToCatchUp'>
+type ListedTrend = Pick<DiagnosedGroupSummary, 'trend' | 'trendPerSecond' | 'secondsToCatchUp'>
 
 /** A cache, because thousands of groups are listed every few seconds, but most are sampled less often. */
 const verdictsBySample = new WeakMap<LagTotal, TrendVerdict>()

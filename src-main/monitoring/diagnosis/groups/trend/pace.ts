@@ -9,7 +9,7 @@ import { judgeKeepingUp } from './keeping-up.ts'
 import { checkUnassigned } from '../missing-consumers.ts'
 import { describeUnknownLag, hasUnknownLag } from '../lag-text.ts'
 import { isNotReady, isRebalancing } from '../progress.ts'
-import type { ContextWithTrend, GroupContext } from '../group-context.ts'
+import type { ContextWithTrend, GroupDiagnosisContext } from '../group-context.ts'
 import { minStallThresholdMs } from '../stalled-partitions.ts'
 import { type Draft, plainVerdict } from '../../finding.ts'
 import { asSentence, formatSeconds } from '../../wording.ts'
@@ -60,7 +60,7 @@ function explainUnknownTrend({ consumeRate, partitions, trend }: ContextWithTren
 
 const notReadyReason = 'It gets no tasks while a source topic or an internal topic is missing, or partition counts do not match.'
 
-function judgeNotReady({ detail }: GroupContext): Verdict | undefined {
+function judgeNotReady({ detail }: GroupDiagnosisContext): Verdict | undefined {
   return isNotReady(detail.summary.state) ? plainVerdict('info', 'The group is not ready.', notReadyReason) : undefined
 }
 
@@ -77,7 +77,7 @@ function judgeKeepingUpWithTrend(context: ContextWithTrend): Verdict | undefined
   )
 }
 
-function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undefined {
+function judgeRebalancing({ detail, partitions }: GroupDiagnosisContext): Verdict | undefined {
   if (!isRebalancing(detail.summary.state)) return undefined
   return plainVerdict(
     'info',
@@ -90,7 +90,7 @@ function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undef
  * Applies if partitions have lag and no member. `checkUnassigned` normally reports that only after a while. Here it is called without that
  * delay, to borrow its text.
  */
-function judgeUnassigned(context: GroupContext): Verdict | undefined {
+function judgeUnassigned(context: GroupDiagnosisContext): Verdict | undefined {
   const waitedMinMs = 0
   const [finding] = checkUnassigned(context, waitedMinMs)
   return finding && plainVerdict('info', finding.sentence, finding.evidence)
@@ -133,7 +133,7 @@ export function checkLag(context: ContextWithTrend): Draft[] {
  * Reports a streams group that stays in the state NotReady. The cause is unknown here, because the coordinator tells it only to the
  * members. If Brokerbench can observe the members' requests, another check reports the cause, and its finding replaces this one.
  */
-export function checkNotReady(context: GroupContext): Draft[] {
+export function checkNotReady(context: GroupDiagnosisContext): Draft[] {
   const { detail, name, nowMs, progress } = context
   const waitedMs = nowMs - progress.inStateSinceMs
   // `progress` comes from periodic samples, and `detail` from a separate request. Either may be outdated, so both must show this state.

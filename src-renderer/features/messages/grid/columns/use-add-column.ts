@@ -2,7 +2,7 @@ import { useCallback } from 'react'
 import { appendColumnPaths, columnsMax } from '../../../../../src-main/shared/fields/column-path.ts'
 import type { RecordField } from '../../../../../src-main/shared/fields/record-field.ts'
 import { useLatestValue } from '../../../../bridge/use-latest-value.ts'
-import { toast } from '../../../../widgets/dialogs/toasts.ts'
+import { showToast } from '../../../../widgets/dialogs/toasts.ts'
 import { texts } from '../../texts.ts'
 
 interface StoredColumns {
@@ -18,7 +18,7 @@ interface StoredColumns {
 export function useAddColumn({ fields, setFields }: StoredColumns, automaticFields: readonly string[]) {
   const add = useLatestValue((field: RecordField) => {
     if (fields.length >= columnsMax)
-      toast({ level: 'info', title: texts.row.tooManyColumns(columnsMax), detail: texts.row.removeColumnHint })
+      showToast({ level: 'info', title: texts.row.tooManyColumns(columnsMax), detail: texts.row.removeColumnHint })
     else setFields([...appendColumnPaths([...automaticFields, ...fields], [field])])
   })
   return useCallback((field: RecordField) => add.current(field), [add])

@@ -6,7 +6,7 @@ import type {
 import type { TaskIds, TaskLists } from '../../../../../broker-core/broker/coordinator/groups/streams/tasks.ts'
 import type {
   InternalTopic,
-  Subtopology,
+  SubtopologyRecord,
   Topology,
 } from '../../../../../broker-core/broker/coordinator/groups/streams/topology.ts'
 import { errorName } from '../../../../../broker-core/kafka/model/kafka-errors.ts'
@@ -21,7 +21,7 @@ export const internalTopic = (name: string, partitions = 0): InternalTopic => ({
   topicConfigs: [],
 })
 
-export const subtopology = (subtopologyId: string, parts: Partial<Subtopology>): Subtopology => ({
+export const subtopology = (subtopologyId: string, parts: Partial<SubtopologyRecord>): SubtopologyRecord => ({
   subtopologyId,
   sourceTopics: [],
   sourceTopicRegex: [],

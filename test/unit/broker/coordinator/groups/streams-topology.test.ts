@@ -4,11 +4,11 @@ import { type AssignableThread, assignTasks } from '../../../../../broker-core/b
 import type { StreamsHeartbeat } from '../../../../../broker-core/broker/coordinator/groups/streams/commands.ts'
 import { checkHeartbeat } from '../../../../../broker-core/broker/coordinator/groups/streams/request-checks.ts'
 import { listTasks } from '../../../../../broker-core/broker/coordinator/groups/streams/tasks.ts'
-import { resolveTopology, type Subtopology } from '../../../../../broker-core/broker/coordinator/groups/streams/topology.ts'
+import { resolveTopology, type SubtopologyRecord } from '../../../../../broker-core/broker/coordinator/groups/streams/topology.ts'
 import { internalTopic, joinRequest, nameTasks, subtopology } from './streams-ground.ts'
 
-const withTopology = (...subtopologies: Subtopology[]) => ({ topology: { epoch: 0, subtopologies } })
-const source = (parts: Partial<Subtopology> = {}) => subtopology('0', { sourceTopics: ['a'], ...parts })
+const withTopology = (...subtopologies: SubtopologyRecord[]) => ({ topology: { epoch: 0, subtopologies } })
+const source = (parts: Partial<SubtopologyRecord> = {}) => subtopology('0', { sourceTopics: ['a'], ...parts })
 const joining = (sourceTopics: number[], repartitionSourceTopics: number[]) => [
   { sourceTopics, sourceTopicRegex: [], repartitionSourceTopics },
 ]
@@ -32,7 +32,7 @@ describe('STR-01, STR-02: a heartbeat', () => {
     })
   })
 
-  it.each<[string, Subtopology[]]>([
+  it.each<[string, SubtopologyRecord[]]>([
     ['same id', [source(), source()]],
     ['at most 5000', Array.from({ length: 5001 }, (_, at) => ({ ...source(), subtopologyId: String(at) }))],
     ['__consumer_offsets', [source({ repartitionSinkTopics: ['__consumer_offsets'] })]],
@@ -49,7 +49,7 @@ describe('STR-01, STR-02: a heartbeat', () => {
 
 describe('STR-03: partition counts', () => {
   const toR = source({ repartitionSinkTopics: ['r'] })
-  const fromR = (partitions: number, parts: Partial<Subtopology> = {}) =>
+  const fromR = (partitions: number, parts: Partial<SubtopologyRecord> = {}) =>
     subtopology('1', {
       repartitionSourceTopics: [internalTopic('r', partitions)],
       stateChangelogTopics: [internalTopic('log')],
@@ -63,7 +63,7 @@ describe('STR-03: partition counts', () => {
   const toS = subtopology('2', { sourceTopics: ['b'], repartitionSinkTopics: ['s'] })
   const huge = 2 ** 31 - 1
 
-  it.each<[string, Subtopology[], Record<string, number>, string]>([
+  it.each<[string, SubtopologyRecord[], Record<string, number>, string]>([
     ['follow the largest input', [{ ...toR, sourceTopics: ['a', 'b'] }, fromR(0)], {}, 'create r:5 log:5'],
     ['can be fixed', [toR, fromR(7)], {}, 'create r:7 log:7'],
     ['are limited before any topic is created', [toR, fromR(huge)], {}, 'INVALID'],
