@@ -116,7 +116,9 @@ function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): st
 function parseIsoTimestamp(text: string): ParsedTime | undefined {
   if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{3})?Z$/.test(text)) return undefined
   const timestampMs = Date.parse(text)
-  return Number.isNaN(timestampMs) ? undefined : { timestampMs, note: null }
+  // `Date` rolls an invalid day over, so it reads 30 February as 2 March.
+  const isValidDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
+  return Number.isNaN(timestampMs) || !isValidDay ? undefined : { timestampMs, note: null }
 }
 
 /** Parses `now`, `-15m`, `now-15m`, `2 hours ago` or `an hour ago`. */

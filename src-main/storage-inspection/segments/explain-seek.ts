@@ -39,6 +39,8 @@ export async function explainSeek(
     explanation = {
       ...explanation,
       ...found,
+      // If no later segment has a match, the record may be in the data that could not be read.
+      problem: found.problem ?? (found.record === null ? explanation.problem : null),
       scannedBytes: explanation.scannedBytes + scannedBytes,
       scannedBatches: explanation.scannedBatches + scannedBatches,
     }
@@ -56,7 +58,7 @@ const findSegmentByOffset = (segments: readonly SegmentFile[], offset: number): 
   searchEntries(segments.length, index => (segments[index]?.baseOffset ?? 0) <= offset).found - 1
 
 /**
- * Returns the index of the first segment whose largest timestamp is not before the target, or else that of the active segment.
+ * Returns the index of the first segment whose largest timestamp is not before the target, or else that of the last segment.
  * Timestamps need not ascend from segment to segment, so brokers check one segment after the other.
  */
 async function findSegmentByTime(segments: readonly SegmentFile[], timestampMs: number): Promise<number> {
@@ -66,7 +68,7 @@ async function findSegmentByTime(segments: readonly SegmentFile[], timestampMs: 
     if ((newestTimeMs(segment) ?? timestampMs) >= timestampMs) return index
     await yieldToEventLoop()
   }
-  return 0
+  return Math.max(0, segments.length - 1)
 }
 
 type Start = Pick<SeekExplanation, 'timeIndex'> & { readonly offsetIndex: NonNullable<SeekExplanation['offsetIndex']> }

@@ -110,6 +110,8 @@ export const texts = {
   bytes: {
     of: (part: string) => `Bytes of the ${part}`,
     copied: 'Copied bytes as hex',
+    copiedPartly: (copied: number, selected: number) =>
+      `Copied only the first ${formatCount(copied)} of ${plural(selected, 'byte')} as hex`,
     selected: 'Selected bytes',
     at: (offset: number, count: number) => `at ${formatCount(offset)} (0x${offset.toString(16)}) · ${plural(count, 'byte')}`,
     littleEndian: 'Little-endian',

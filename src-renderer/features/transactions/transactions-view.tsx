@@ -179,7 +179,7 @@ function NothingBlockedHead({ spans, range, isComplete }: NothingBlockedProps) {
   const { noneBlocked, partlyKnown, endedCounts } = texts.blocking
   return (
     <PageHead
-      tone="good"
+      tone={isComplete ? 'good' : 'warn'}
       isTitle
       main={isComplete ? noneBlocked : partlyKnown}
       rest={endedCounts(committed, ended.length - committed)}

@@ -3,10 +3,15 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { javaDate } from '../../../src-main/cli/shell/java-compat.ts'
+import { recordJson } from '../../../src-main/cli/kafka/records/record-json.ts'
 import { remoteLogMetadataText } from '../../../src-main/cli/kafka/server/remote-log-metadata.ts'
 import { compareReplicas } from '../../../src-main/cli/kafka/replicas/replica-verification.ts'
 import { projectFolder } from '../../helpers/serve-process.ts'
 import { ScriptedLog } from '../client/scripted-log.ts'
+
+it.each([Buffer.from('salt'), new TextEncoder().encode('salt')])('prints the bytes of an internal record in base64', salt => {
+  expect(recordJson({ salt, members: [{ assignment: salt }] })).toBe('{"salt":"c2FsdA==","members":[{"assignment":"c2FsdA=="}]}')
+})
 
 describe('records of tiered storage', () => {
   /** Written and printed by the classes of Kafka 4.3.1. */

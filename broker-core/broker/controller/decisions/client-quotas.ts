@@ -49,7 +49,7 @@ function alterEntityQuotas(state: ControllerState, entry: Entry, entityKey: stri
   const currentValues = state.image.quotas.get(entityKey)?.values
   const records: ClientQuotaRecord[] = []
   for (const { key, value, remove } of entry.ops) {
-    const type = allowedKeys[key]
+    const type = Object.hasOwn(allowedKeys, key) ? allowedKeys[key] : undefined
     if (type === undefined) return refusal('INVALID_REQUEST', `Invalid configuration key ${key}`)
     const problem = remove ? undefined : findValueProblem(key, value, type)
     if (problem !== undefined) return refusal('INVALID_REQUEST', problem)

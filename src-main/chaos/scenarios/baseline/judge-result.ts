@@ -18,7 +18,7 @@ import {
   provisional,
 } from '../verdicts/verdict.ts'
 import { comparePart, type Difference } from './compare-results.ts'
-import type { Entries } from './entry-changes.ts'
+import { type Entries, serializeFields } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
 import { describeAffected, failForEntries, formatEntryCount } from './explain-difference.ts'
 import { hasFetchedAllInput } from './input-progress.ts'
@@ -180,6 +180,6 @@ const countPoisonRecords = ({ disruptions }: Evidence): number => disruptions.fi
 
 /** An entry that was repeated several times counts once. */
 function keepDistinct(entries: Entries, fields: readonly string[]): Entries {
-  const byContent = new Map(entries.map(entry => [fields.map(field => entry.fields.get(field)).join(), entry]))
+  const byContent = new Map(entries.map(entry => [serializeFields(entry, fields), entry]))
   return [...byContent.values()]
 }

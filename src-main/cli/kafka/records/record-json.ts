@@ -29,7 +29,9 @@ function isOmitted(name: string, value: unknown): boolean {
 
 /** Formats a decoded record of an internal log, such as the metadata log, as JSON like Kafka's tools do, with bytes in base64. */
 export const recordJson = (body: unknown): string =>
-  JSON.stringify(body, (name, value: unknown) => {
+  JSON.stringify(body, function (this: Readonly<Record<string, unknown>>, name) {
+    // The replacer's second argument is the result of `toJSON`, which turns a Buffer into an array of numbers.
+    const value = this[name]
     if (isOmitted(name, value)) return undefined
     if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
     if (value instanceof Map) return Object.fromEntries(value)

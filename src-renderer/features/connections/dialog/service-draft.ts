@@ -103,7 +103,7 @@ function validateService(service: Service, draft: AllServicesDraft, storedSecret
   if (urls.length === 0) return problems
   if (!urls.every(url => serviceUrlPattern.test(url))) problems[`${service}Url`] = dialogTexts.service.addressError
   for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
-    if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
+    if (draft[field].trim() !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
   const keyProblem = validatePrivateKey(service, draft, storedSecrets)
   if (keyProblem !== undefined) problems[`${service}KeyPem`] = keyProblem
   const proxyUrl = draft[`${service}ProxyUrl`].trim()
@@ -115,7 +115,7 @@ function validateService(service: Service, draft: AllServicesDraft, storedSecret
 function validatePrivateKey(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): string | undefined {
   const privateKey = draft[`${service}KeyPem`]
   if (privateKey.text !== '') return pemStart.test(privateKey.text) ? undefined : dialogTexts.tls.notPem
-  const hasCertificate = draft[`${service}CertificatePem`] !== ''
+  const hasCertificate = draft[`${service}CertificatePem`].trim() !== ''
   const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !privateKey.isForgotten
   return hasCertificate && !isKeyStored ? dialogTexts.tls.keyMissing : undefined
 }

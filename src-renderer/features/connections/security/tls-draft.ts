@@ -33,8 +33,10 @@ export const createTlsDraft = (security: ConnectionSecurity | null): TlsDraft =>
 export const hasEncryptedKey = ({ keyPem }: TlsDraft): boolean =>
   /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(keyPem.text)
 
+const blankToNull = (text: string): string | null => (text.trim() === '' ? null : text)
+
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
-const isInvalidPem = (text: string): boolean => text !== '' && !pemStart.test(text)
+const isInvalidPem = (text: string | null): boolean => text !== null && !pemStart.test(text)
 
 type TlsProblems = { -readonly [Field in keyof TlsDraft]?: string }
 
@@ -42,11 +44,12 @@ type TlsProblems = { -readonly [Field in keyof TlsDraft]?: string }
 export function validateTlsDraft(draft: TlsDraft, isKeyStored: boolean): TlsProblems {
   const tlsTexts = dialogTexts.tls
   const problems: TlsProblems = {}
-  if (isInvalidPem(draft.caPem)) problems.caPem = tlsTexts.notPem
-  if (isInvalidPem(draft.certificatePem)) problems.certificatePem = tlsTexts.notPem
-  if (isInvalidPem(draft.keyPem.text)) problems.keyPem = tlsTexts.notPem
+  const certificatePem = blankToNull(draft.certificatePem)
+  if (isInvalidPem(blankToNull(draft.caPem))) problems.caPem = tlsTexts.notPem
+  if (isInvalidPem(certificatePem)) problems.certificatePem = tlsTexts.notPem
+  if (draft.keyPem.text !== '' && isInvalidPem(draft.keyPem.text)) problems.keyPem = tlsTexts.notPem
   const hasKey = draft.keyPem.text !== '' || isKeyStored
-  if (draft.certificatePem !== '' && !hasKey) problems.keyPem = tlsTexts.keyMissing
+  if (certificatePem !== null && !hasKey) problems.keyPem = tlsTexts.keyMissing
   if (hasEncryptedKey(draft) && draft.keyPassword === '') problems.keyPassword = tlsTexts.keyPasswordMissing
   return problems
 }
@@ -56,8 +59,6 @@ type TlsSettings = Pick<SecurityInput, 'caPem' | 'certificatePem' | 'serverName'
 
 /** The values that are saved for a protocol without TLS. */
 export const settingsWithoutTls: TlsSettings = { caPem: null, certificatePem: null, serverName: null, verify: true }
-
-const blankToNull = (text: string): string | null => (text.trim() === '' ? null : text)
 
 /** The private key is not included, because it is sent with the other secrets. */
 export const buildTlsSettings = (draft: TlsDraft): TlsSettings => ({

@@ -4,13 +4,12 @@ import type { Span } from '../../../../src-main/contract/views/records.ts'
 import { copyText } from '../../../widgets/input/clipboard.ts'
 import { FailureState } from '../../../widgets/display/states.tsx'
 import type { RecordId } from '../../../common/records/compare-pair.ts'
-import { byteHex, byteTarget, bytesPerRowIn, type HexWindow, hexWindow, rowPx, scrollTopFor } from './hex-layout.ts'
+import { byteTarget, bytesPerRowIn, type HexWindow, hexWindow, rowPx, scrollTopFor } from './hex-layout.ts'
 import { HexRow } from './hex-row.tsx'
-import { type ByteSelection, HexSelection } from './hex-selection.tsx'
+import { type ByteSelection, formatSelectionForCopy, HexSelection } from './hex-selection.tsx'
 import type { PartName } from '../../../common/records/read-part.ts'
 import type { ChosenField, FieldLink } from '../use-field-link.ts'
 import { usePartBytes } from '../use-part-bytes.ts'
-import { texts } from '../texts.ts'
 import styles from './hex-pane.module.css'
 
 export interface HexPaneProps {
@@ -25,9 +24,6 @@ export interface HexPaneProps {
 
 /** Moves the caret to the byte `to` and scrolls there. With `isExtending`, the selection is extended instead of replaced. */
 type MoveCaret = (to: number, options: { readonly isExtending: boolean }) => void
-
-/** The most bytes that can be copied at once. */
-const copyBytesMax = 65_536
 
 /** A hex dump of a key, value or header. Renders only the rows on screen, and loads only the bytes near them. */
 export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps) {
@@ -61,7 +57,7 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
   }
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
     const hasModifier = event.ctrlKey || event.metaKey
-    if (hasModifier && event.key === 'c') return void copyText(formatSelection(selection, bytes.readByte), texts.bytes.copied)
+    if (hasModifier && event.key === 'c') return copySelection(selection, bytes.readByte)
     if (hasModifier && event.key === 'a') {
       select({ from: 0, to: totalBytes - 1 })
       return event.preventDefault()
@@ -160,16 +156,9 @@ function findByteAtPointer({ clientX, clientY }: PointerEvent): number | undefin
   return offset === null || offset === undefined ? undefined : Number(offset)
 }
 
-/** Formats the selected bytes as hex, such as `7b 22 69`. It stops at the first byte that is not loaded. */
-function formatSelection(selection: ByteSelection, readByte: (offset: number) => number | undefined): string {
-  const { from, to } = toSpan(selection)
-  const digits: string[] = []
-  for (let offset = from; offset < Math.min(to, from + copyBytesMax); offset += 1) {
-    const byte = readByte(offset)
-    if (byte === undefined) break
-    digits.push(byteHex(byte))
-  }
-  return digits.join(' ')
+function copySelection(selection: ByteSelection, readByte: (offset: number) => number | undefined): void {
+  const { hex, confirmation } = formatSelectionForCopy(selection, readByte)
+  void copyText(hex, confirmation)
 }
 
 function useViewportSize(element: RefObject<HTMLElement | null>) {

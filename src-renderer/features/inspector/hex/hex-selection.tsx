@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { Button } from '../../../widgets/controls/button.tsx'
 import type { FieldLink } from '../use-field-link.ts'
 import { texts } from '../texts.ts'
+import { byteHex } from './hex-layout.ts'
 import styles from './hex-pane.module.css'
 
 /** An inclusive range of selected bytes. The keyboard moves `to`, which may therefore be before `from`. */
@@ -50,6 +51,20 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
       ))}
     </div>
   )
+}
+
+/** The most bytes that can be copied at once. */
+const copyBytesMax = 65_536
+
+/** Formats the selected bytes as hex, such as `7b 22 69`. If only the first of them are included, the confirmation says so. */
+export function formatSelectionForCopy({ from, to }: ByteSelection, readByte: HexSelectionProps['at']) {
+  const start = Math.min(from, to)
+  const selectedCount = Math.abs(to - from) + 1
+  const bytes = readLoadedBytes(readByte, start, start + Math.min(selectedCount, copyBytesMax))
+  return {
+    hex: Array.from(bytes, byteHex).join(' '),
+    confirmation: bytes.length < selectedCount ? texts.bytes.copiedPartly(bytes.length, selectedCount) : texts.bytes.copied,
+  }
 }
 
 /** Reads the bytes from `start` up to `end`, and stops early at one that is not loaded. */

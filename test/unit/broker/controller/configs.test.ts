@@ -282,6 +282,7 @@ describe('QUO-07: AlterClientQuotas', () => {
 
   it.each<[string, Entity, string, number]>([
     ['INVALID_REQUEST: Invalid configuration key nonsense', user('a'), 'nonsense', 1],
+    ['INVALID_REQUEST: Invalid configuration key constructor', user('a'), 'constructor', 1],
     ['INVALID_REQUEST: Quota producer_byte_rate must be greater than 0', user('a'), 'producer_byte_rate', -1],
     ['INVALID_REQUEST: Quota request_percentage must be a finite number', user('a'), 'request_percentage', Infinity],
     ['INVALID_REQUEST: Quota producer_byte_rate must be a whole number, but was 1.5', user('a'), 'producer_byte_rate', 1.5],

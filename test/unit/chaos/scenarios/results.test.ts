@@ -112,6 +112,11 @@ it('names the field of a total that is too high, and the bug', () => {
   })
 })
 
+it('counts duplicates separately whose fields differ only in where a comma is', () => {
+  const once = 'a,b=c a=b,c'
+  expect(judge(run(once), run(once), run(`${once} ${once}`), true).evidence).toBe('2 of 2 records in payments are duplicated.')
+})
+
 const list = (value: string, length = 20) => Array.from({ length }, (_, index) => `k${index}=${value}`).join(' ')
 const filter = (value: string, length = 20) => run(list(value, length), { input: list('x', 21), fetched: 21, committed: 20 })
 const restart = { sentence: '', planned: crash.faults[0], sinceMs: 0, fromMs: 5, untilMs: 6, miss: undefined }

@@ -186,6 +186,10 @@ describe('the connection form', () => {
     expect(buildAddInput({ ...changed, oauthFile: '/token' }).secrets).toEqual({ oauthSecret: null })
   })
 
+  it('treats a certificate field with only white space as empty', () => {
+    expect(validateDraft({ ...secure, caPem: '\n', certificatePem: ' ' }, undefined)).toEqual({})
+  })
+
   it('sends the password of a private key only if the key is encrypted', () => {
     const keyPem = secret('-----BEGIN ENCRYPTED PRIVATE KEY-----')
     const withKey: ConnectionDraft = { ...secure, certificatePem: pem, keyPem }

@@ -76,6 +76,10 @@ describe('the schema registry form', () => {
     expect(Object.keys(validateDraft({ ...plain, ...patch }, undefined))).toEqual([field])
   })
 
+  it('treats a certificate field with only white space as empty', () => {
+    expect(validateDraft({ ...plain, registryCaPem: '\n', registryCertificatePem: ' ' }, undefined)).toEqual({})
+  })
+
   it('sends no secrets without a URL', () => {
     expect(buildSecrets({ ...whole, registryUrl: '' })).toBeNull()
   })

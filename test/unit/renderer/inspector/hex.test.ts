@@ -7,7 +7,11 @@ import {
   rowPx,
   scrollTopFor,
 } from '../../../../src-renderer/features/inspector/hex/hex-layout.ts'
-import { interpretBytes, decodeZigzag } from '../../../../src-renderer/features/inspector/hex/hex-selection.tsx'
+import {
+  interpretBytes,
+  decodeZigzag,
+  formatSelectionForCopy,
+} from '../../../../src-renderer/features/inspector/hex/hex-selection.tsx'
 
 const viewport = 200
 const rowLength = fc.constantFrom(384, 800).map(bytesPerRowIn)
@@ -94,5 +98,20 @@ describe('selected bytes', () => {
       '-9223372036854775808',
       undefined,
     ])
+  })
+
+  it.each([
+    { from: 3, to: 1, loadedBytes: 10, copiedBytes: 3, confirmation: 'Copied bytes as hex' },
+    { from: 0, to: 9, loadedBytes: 4, copiedBytes: 4, confirmation: 'Copied only the first 4 of 10 bytes as hex' },
+    {
+      from: 0,
+      to: 69_999,
+      loadedBytes: 70_000,
+      copiedBytes: 65_536,
+      confirmation: 'Copied only the first 65,536 of 70,000 bytes as hex',
+    },
+  ])('are copied with the confirmation "$confirmation"', ({ from, to, loadedBytes, copiedBytes, confirmation }) => {
+    const copy = formatSelectionForCopy({ from, to }, offset => (offset < loadedBytes ? 0x7b : undefined))
+    expect(copy).toEqual({ hex: Array(copiedBytes).fill('7b').join(' '), confirmation })
   })
 })

@@ -335,6 +335,18 @@ describe('other directories', () => {
     })
   })
 
+  it('a search by time reports an unreadable batch that may have the record, if no later segment has a match', async () => {
+    const path = stored.copy()
+    const futureMs = firstMs + 1_000_000_000
+    const records = [{ timestampMs: futureMs, key: null, value: Uint8Array.of(7) }]
+    const batch = Buffer.from(encodeBatch({ baseOffset: second, records }, nodeEnv()))
+    const gzipAttributes = 1
+    batch.writeInt16BE(gzipAttributes, 21)
+    writeFileSync(join(path, 't-0', fileName(second, '.log')), batch)
+    for (const suffix of ['.index', '.timeindex']) rmSync(join(path, 't-0', fileName(second, suffix)))
+    expect(await inDirectory(path, directory => seek(directory, { timestampMs: futureMs }))).toMatch(/gzip/)
+  })
+
   it('10,000 segments are listed, and each can be opened', async () => {
     const path = stored.copy()
     const empty = join(path, 't-0')
