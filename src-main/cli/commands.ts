@@ -210,7 +210,7 @@ export const listOptions = (name: string, command: Command): typeof sharedOption
 })
 
 /** Loads a command by its name. */
-export const clusterCommands: Readonly<Record<string, () => Promise<Command>>> = {
+export const commandLoaders: Readonly<Record<string, () => Promise<Command>>> = {
   ...kafkaCommands,
   ...ownCommandLoaders,
   ...unsupportedCommands,

@@ -5,14 +5,14 @@ import {
   type Flag,
   formatSections,
   type HelpSection,
-  type OwnCommand,
+  type CommandDescription,
   ownCommands,
   windowCommand,
 } from '../setup/flags.mjs'
 import {
   allCommandNames,
   commandNames,
-  clusterCommands,
+  commandLoaders,
   commandsByTask,
   findsRunningApp,
   findUsage,
@@ -29,14 +29,14 @@ type Program = 'package' | 'desktop'
 const usageWidth = 31
 
 /** Returns a command's usage, examples and flags, for the help and for completion. Undefined if there is no such command. */
-export async function describeCommand(name: string): Promise<OwnCommand | undefined> {
-  const load = Object.hasOwn(clusterCommands, name) ? clusterCommands[name] : undefined
+export async function describeCommand(name: string): Promise<CommandDescription | undefined> {
+  const load = Object.hasOwn(commandLoaders, name) ? commandLoaders[name] : undefined
   if (load !== undefined) return toDescription(name, await load())
   // The commands that run as separate programs, such as `serve`, already have a description.
-  return new Map<string, OwnCommand>(Object.entries(ownCommands)).get(name)
+  return new Map<string, CommandDescription>(Object.entries(ownCommands)).get(name)
 }
 
-function toDescription(name: string, command: Command): OwnCommand {
+function toDescription(name: string, command: Command): CommandDescription {
   const { summary, actions } = command
   const needsCluster = command.isLocal !== true
   // Brokerbench's own commands use the running app's cluster by default. Kafka's commands must be given an address.

@@ -4,7 +4,7 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import type { ClusterPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 import type { Command, CommandContext } from './shell/command.ts'
-import { allCommandNames, clusterCommands, findsRunningApp, listOptions } from './commands.ts'
+import { allCommandNames, commandLoaders, findsRunningApp, listOptions } from './commands.ts'
 import { type CommandTunnels, commandTunnels } from './connection/command-tunnels.ts'
 import { type ConnectionChoice, connect } from './connection/connect.ts'
 import { applyDataOption, hasAddress } from './connection/default-cluster.ts'
@@ -26,7 +26,7 @@ const removedOptions = {
 
 /** Runs a command and returns its exit status. Errors are printed as one line to standard error. */
 export async function runCommand([name = '', ...words]: readonly string[], io: CommandIo): Promise<number> {
-  const loadCommand = Object.hasOwn(clusterCommands, name) ? clusterCommands[name] : undefined
+  const loadCommand = Object.hasOwn(commandLoaders, name) ? commandLoaders[name] : undefined
   if (loadCommand === undefined) {
     const similarName = closest(name, allCommandNames)
     io.printError(

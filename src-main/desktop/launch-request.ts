@@ -3,7 +3,7 @@
 //
 //   brokerbench --brokers 1 kafka:9092  →  { kind: 'window', args: ['--brokers', '1'], open: 'kafka:9092' }
 //   brokerbench serve --brokers 1       →  { kind: 'command', name: 'serve', args: ['--brokers', '1'] }
-import { clusterCommands } from '../cli/commands.ts'
+import { commandLoaders } from '../cli/commands.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import {
   findWindowOptionValue,
@@ -17,7 +17,7 @@ import {
 
 /** Commands that run without a window. Each has an entry script of the same name in the build, such as `serve.js`. */
 const entryCommands = ['serve', 'proxy', 'scenario', 'export', 'broker', 'format'] as const
-/** The script `kafka-commands` runs all of `clusterCommands`, such as `topics`. */
+/** The script `kafka-commands` runs all of `commandLoaders`, such as `topics`. */
 type EntryName = (typeof entryCommands)[number] | 'kafka-commands'
 
 export interface WindowRequest {
@@ -54,7 +54,7 @@ export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFold
   const [first] = positionals
   if (first !== undefined) {
     // Everything after the name of a cluster command belongs to that command, including --help.
-    if (Object.hasOwn(clusterCommands, first.text))
+    if (Object.hasOwn(commandLoaders, first.text))
       return { kind: 'command', name: 'kafka-commands', args: [first.text, ...argumentsAfter(args, first)] }
     if (first.text === 'help') return parseHelpRequest(texts.slice(1))
     const entryName = entryCommands.find(command => command === first.text)
@@ -88,7 +88,7 @@ const hasHelpFlag = (args: readonly string[]): boolean => args.includes('--help'
 const hasVersionFlag = (args: readonly string[]): boolean => args.includes('--version') || args.includes('-v')
 
 const isCommand = (text: string): boolean =>
-  [...entryCommands, 'open', 'help'].some(command => command === text) || Object.hasOwn(clusterCommands, text)
+  [...entryCommands, 'open', 'help'].some(command => command === text) || Object.hasOwn(commandLoaders, text)
 
 /** `help` and `help manual …` show the manual. `help COMMAND` shows the help of that command. */
 function parseHelpRequest(words: readonly string[]): LaunchRequest {

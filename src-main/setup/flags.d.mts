@@ -11,7 +11,7 @@ export interface Flag {
 /** By name, without the dashes. */
 export type Flags = Readonly<Record<string, Flag>>
 
-export interface OwnCommand {
+export interface CommandDescription {
   readonly usage: string
   readonly summary: string
   /** Command lines without the name of the program. */
@@ -22,11 +22,13 @@ export interface OwnCommand {
   readonly unused?: Flags
 }
 
-export const ownCommands: Readonly<Record<'serve' | 'open' | 'proxy' | 'scenario' | 'export' | 'broker' | 'format', OwnCommand>>
+export const ownCommands: Readonly<
+  Record<'serve' | 'open' | 'proxy' | 'scenario' | 'export' | 'broker' | 'format', CommandDescription>
+>
 /** The desktop app when it is started without a command. */
-export const windowCommand: OwnCommand
+export const windowCommand: CommandDescription
 /** `npm start` */
-export const startCommand: OwnCommand
+export const startCommand: CommandDescription
 export const startScriptFlags: Flags
 export const serverOnlyFlags: readonly string[]
 
@@ -35,4 +37,4 @@ export type HelpSection = readonly [title: string, body: string | readonly HelpR
 
 export function formatSections(sections: readonly HelpSection[], columns?: number): string
 export function flagRows(flags: Flags): HelpRow[]
-export function commandHelp(command: OwnCommand, program?: string, columns?: number): string
+export function commandHelp(command: CommandDescription, program?: string, columns?: number): string

@@ -32,7 +32,7 @@ const tickSpacePx = 130
 /** The time in which the strip moves by about one pixel. */
 const repaintIntervalMs = 4_000
 
-interface RecentStripProps {
+interface RecentEventsStripProps {
   readonly connection: string
   /** Only events about this subject. */
   readonly filter?: TimelineFilter
@@ -47,11 +47,11 @@ const noSelection: ReadonlySet<number> = new Set()
  * A one-line strip of the last hour's events. Links to the timeline with the same filter. Not shown for opened directories,
  * which have no recent events.
  */
-export const RecentEventsStrip = memo(function RecentStrip(props: RecentStripProps) {
+export const RecentEventsStrip = memo(function RecentEventsStrip(props: RecentEventsStripProps) {
   return useConnection(props.connection)?.kind === 'directory' ? null : <Strip {...props} />
 })
 
-function Strip({ connection, filter = noFilter, isCard = false }: RecentStripProps) {
+function Strip({ connection, filter = noFilter, isCard = false }: RecentEventsStripProps) {
   // The period is fixed when the strip mounts. It reaches far into the future, so that a later reload includes the new events.
   const [period] = useState(() => ({ fromMs: Math.max(0, Date.now() - hourMs), toMs: Date.now() + 14 * dayMs }))
   const { kinds, ...subjectFilter } = filter

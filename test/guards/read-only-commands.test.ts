@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
-import { clusterCommands } from '../../src-main/cli/commands.ts'
+import { commandLoaders } from '../../src-main/cli/commands.ts'
 import type { CommandIo } from '../../src-main/cli/shell/io.ts'
 import type { AuditEntry } from '../../src-main/contract/views/app.ts'
 import { tourSteps, writeTourFiles } from '../helpers/command-tour.ts'
@@ -99,11 +99,11 @@ const readsWithoutGroup = /^(console-consumer|consumer-perf-test) /
 it('every command that writes on a writable connection is audited there, and sends no write on a read-only one', async () => {
   const steps = [...Object.values(tourSteps), ...furtherLines.map(line => [line, undefined, 'x\n'] as const)]
   const covered = new Set([...servers, ...steps.map(([line]) => line.split(' ')[0])])
-  for (const [name, load] of Object.entries(clusterCommands))
+  for (const [name, load] of Object.entries(commandLoaders))
     if (!covered.has(name)) expect((await load()).isLocal, name).toBe(true)
 
   for (const [line, , input] of steps) {
-    const errorStatus = (await clusterCommands[line.split(' ')[0] ?? '']?.())?.errorStatus ?? 1
+    const errorStatus = (await commandLoaders[line.split(' ')[0] ?? '']?.())?.errorStatus ?? 1
     const readOnly = await run('prod', line, input)
     rmSync(join(home, 'tour.bundle'), { force: true })
     const writable = await run('staging', line, input)

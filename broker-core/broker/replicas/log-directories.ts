@@ -7,7 +7,7 @@ import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Disk } from '../../kafka/env/disk.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import type { LogDirectory, MaintenanceResult, MaintenanceTask } from '../storage/directory/log-directory-port.ts'
-import { type MissingRange, allOffsets } from '../storage/recovery/missing-ranges.ts'
+import { type MissingRange, wholeLogMissing } from '../storage/recovery/missing-ranges.ts'
 import type { LogConfigInput, PartitionLog } from '../storage/partition-log.ts'
 import type { LogDirectoryReport } from '../server/handlers/35-describe-log-dirs.ts'
 import { buildLogDirectoryReports } from './log-directory-reports.ts'
@@ -197,7 +197,7 @@ export class LogDirectories {
    */
   noteLostReplicas(partitions: readonly TopicPartition[]): void {
     const { missingRecords } = this.#findEmptiestDirectory()
-    for (const partition of partitions) missingRecords.set(partition, [allOffsets])
+    for (const partition of partitions) missingRecords.set(partition, [wholeLogMissing])
     missingRecords.flush()
   }
 

@@ -45,23 +45,23 @@ export class PositionFinder {
   }
 
   /** Applies `auto.offset.reset`. Called when the position is outside of the log. */
-  reset(reading: PartitionFetchState): void {
-    this.#positions.seek(reading, undefined)
-    void this.#lookUp([reading], /* groupId */ null)
+  reset(fetchState: PartitionFetchState): void {
+    this.#positions.seek(fetchState, undefined)
+    void this.#lookUp([fetchState], /* groupId */ null)
   }
 
   /** Looks up the positions and seeks to them. Without a group id, committed offsets are ignored. */
-  async #lookUp(readings: readonly PartitionFetchState[], groupId: string | null): Promise<void> {
-    const turnsAtRequest = readings.map(it => it.turn)
-    for (const reading of readings) this.#pending.add(reading)
+  async #lookUp(fetchStates: readonly PartitionFetchState[], groupId: string | null): Promise<void> {
+    const turnsAtRequest = fetchStates.map(it => it.turn)
+    for (const fetchState of fetchStates) this.#pending.add(fetchState)
     const { offsetReset, isolation } = this.#settings
     const request = { groupId, isolation, offsetReset: offsetResetAt(offsetReset, this.#client.env.clock.nowMs()) }
     try {
-      const found = await startPositions(this.#client, { ...request, signal: this.#cancel.signal }, readings)
-      readings.forEach((reading, index) => {
-        const start = found.find(it => it.topic === reading.topic && it.partition === reading.partition)
+      const found = await startPositions(this.#client, { ...request, signal: this.#cancel.signal }, fetchStates)
+      fetchStates.forEach((fetchState, index) => {
+        const start = found.find(it => it.topic === fetchState.topic && it.partition === fetchState.partition)
         // If the application has called `seek` in the meantime, its position wins.
-        if (start !== undefined && reading.turn === turnsAtRequest[index]) this.#positions.seek(reading, start.offset)
+        if (start !== undefined && fetchState.turn === turnsAtRequest[index]) this.#positions.seek(fetchState, start.offset)
       })
     } catch (error) {
       if (this.#cancel.signal.aborted) return
@@ -69,17 +69,17 @@ export class PositionFinder {
         error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error),
       )
       // Retry if an operator can fix the cause, for example by adding an ACL.
-      if (error instanceof KafkaClientError && needsOperator(error)) return await this.#retryAfterBackoff(readings, groupId)
+      if (error instanceof KafkaClientError && needsOperator(error)) return await this.#retryAfterBackoff(fetchStates, groupId)
     }
-    for (const reading of readings) this.#pending.delete(reading)
+    for (const fetchState of fetchStates) this.#pending.delete(fetchState)
     this.#callbacks.found()
   }
 
-  async #retryAfterBackoff(readings: readonly PartitionFetchState[], groupId: string | null): Promise<void> {
+  async #retryAfterBackoff(fetchStates: readonly PartitionFetchState[], groupId: string | null): Promise<void> {
     await pause(this.#client.env.timers, this.#client.settings.backoff.maxMs, this.#cancel.signal).catch(() => undefined)
-    for (const reading of readings) this.#pending.delete(reading)
-    const isStillAssigned = (reading: PartitionFetchState) => this.#positions.find(reading) === reading
-    const missing = readings.filter(it => it.position === undefined && isStillAssigned(it))
+    for (const fetchState of fetchStates) this.#pending.delete(fetchState)
+    const isStillAssigned = (fetchState: PartitionFetchState) => this.#positions.find(fetchState) === fetchState
+    const missing = fetchStates.filter(it => it.position === undefined && isStillAssigned(it))
     if (missing.length > 0 && !this.#cancel.signal.aborted) void this.#lookUp(missing, groupId)
   }
 

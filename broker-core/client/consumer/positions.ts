@@ -22,10 +22,10 @@ export interface PartitionFetchState extends TopicPartition {
 
 /** The partitions that a consumer reads. */
 export class Positions {
-  readonly #readings = new Map<string, PartitionFetchState>()
+  readonly #fetchStates = new Map<string, PartitionFetchState>()
 
   all(): readonly PartitionFetchState[] {
-    return [...this.#readings.values()]
+    return [...this.#fetchStates.values()]
   }
 
   partitions(): readonly TopicPartition[] {
@@ -33,36 +33,36 @@ export class Positions {
   }
 
   find({ topic, partition }: TopicPartition): PartitionFetchState | undefined {
-    return this.#readings.get(partitionName(topic, partition))
+    return this.#fetchStates.get(partitionName(topic, partition))
   }
 
   /** Replaces the partitions. Those that remain keep their position. Returns the new ones. */
   assign(partitions: readonly TopicPartition[]): readonly TopicPartition[] {
     const names = new Set(partitions.map(it => partitionName(it.topic, it.partition)))
-    for (const name of this.#readings.keys()) if (!names.has(name)) this.#readings.delete(name)
+    for (const name of this.#fetchStates.keys()) if (!names.has(name)) this.#fetchStates.delete(name)
     const added = partitions.filter(it => this.find(it) === undefined)
-    for (const it of added) this.#readings.set(partitionName(it.topic, it.partition), newReading(it))
+    for (const it of added) this.#fetchStates.set(partitionName(it.topic, it.partition), createFetchState(it))
     return added
   }
 
   remove(partitions: readonly TopicPartition[]): void {
-    for (const it of partitions) this.#readings.delete(partitionName(it.topic, it.partition))
+    for (const it of partitions) this.#fetchStates.delete(partitionName(it.topic, it.partition))
   }
 
   /** Moves to an offset, and discards the prefetched records. An undefined offset means that the position has to be looked up. */
-  seek(reading: PartitionFetchState, offset: number | undefined): void {
-    reading.turn++
-    reading.position = offset
-    reading.fetchFrom = offset ?? -1
-    reading.fetched.length = 0
-    reading.notBeforeMs = 0
+  seek(fetchState: PartitionFetchState, offset: number | undefined): void {
+    fetchState.turn++
+    fetchState.position = offset
+    fetchState.fetchFrom = offset ?? -1
+    fetchState.fetched.length = 0
+    fetchState.notBeforeMs = 0
   }
 
   /** Moves the partition to the end of `all()`. Called after its records were returned, so that the other partitions come first. */
-  moveToEnd(reading: PartitionFetchState): void {
-    const name = partitionName(reading.topic, reading.partition)
-    this.#readings.delete(name)
-    this.#readings.set(name, reading)
+  moveToEnd(fetchState: PartitionFetchState): void {
+    const name = partitionName(fetchState.topic, fetchState.partition)
+    this.#fetchStates.delete(name)
+    this.#fetchStates.set(name, fetchState)
   }
 
   /** The offsets to commit, for partitions with a known position. */
@@ -73,7 +73,7 @@ export class Positions {
   }
 }
 
-const newReading = ({ topic, partition }: TopicPartition): PartitionFetchState => ({
+const createFetchState = ({ topic, partition }: TopicPartition): PartitionFetchState => ({
   topic,
   partition,
   position: undefined,

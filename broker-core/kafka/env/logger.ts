@@ -5,11 +5,11 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error'
  * payloads.
  */
 export interface Logger {
-  /** `isAskedFor` means that the level of this logger was set to show the event, which overrides the general minimum level. */
+  /** `overridesMinimumLevel` is true if an operator has set a broker logger's level that includes this event. It is then always written. */
   write(
     level: LogLevel,
     event: string,
     fields?: Readonly<Record<string, string | number | boolean | undefined>>,
-    isAskedFor?: boolean,
+    overridesMinimumLevel?: boolean,
   ): void
 }

@@ -76,7 +76,7 @@ export function createContext(callerId: string, signal: AbortSignal = new AbortC
   return { signal, caller: { id: callerId, onClose: () => undefined } }
 }
 
-/** Returns a typed client of the API that calls a dispatcher in the same thread. `valueOf` decodes a result that is already JSON. */
+/** Returns a typed client of the API that calls a dispatcher in the same thread. */
 export function bridgeTo(dispatcher: Dispatcher, callerId: string): Bridge {
   return {
     call: async (name, input, signal) =>

@@ -1,7 +1,7 @@
 // Parses a command line against a command's table of flags in `flags.mjs`, and returns the values by flag name, without the dashes.
 // Unlike in Kafka's tools, any flag may be repeated: for `--port 1 --port 2`, `allValues('port')` has both values, and `lastValue('port')`
 // is "2". Mistakes are thrown as UsageFailure.
-import type { OwnCommand } from '../../setup/flags.mjs'
+import type { CommandDescription } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
 import { withAlias, flag, parseArguments, repeatableOption } from '../shell/options.ts'
 import { parseWholeNumber } from '../../shared/text/typed-number.ts'
@@ -17,7 +17,11 @@ export interface ParsedFlags {
   readonly integer: (name: string, min: number, max: number) => number | undefined
 }
 
-export function parseProgramFlags(args: readonly string[], command: OwnCommand, { positionalsMax = 0 } = {}): ParsedFlags {
+export function parseProgramFlags(
+  args: readonly string[],
+  command: CommandDescription,
+  { positionalsMax = 0 } = {},
+): ParsedFlags {
   // `unused` has flags that are accepted but usually have no effect. A flag without a `value` placeholder is a switch.
   const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
     const option = value === undefined ? flag(help) : repeatableOption(value, help)

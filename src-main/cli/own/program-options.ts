@@ -6,7 +6,7 @@ import { faultMaxMs, parseFaultTimeMs } from '../../../broker-core/traffic/fault
 import type { RequestedTopic, ServeOptions } from '../../app/serve-options.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { parseListenerOptions } from '../../local-cluster/security/listener-options.ts'
-import { ownCommands, type OwnCommand } from '../../setup/flags.mjs'
+import { ownCommands, type CommandDescription } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
 import { parseApplicationOptions } from './application-options.ts'
 import { invalidFlagValue, type ParsedFlags, parseProgramFlags } from './parsed-flags.ts'
@@ -17,7 +17,7 @@ const brokersMax = 9
 /** The flags that configure the secured listener of a test cluster. */
 const listenerFlags = ['secure-protocol', 'secure-mechanism']
 
-export function parseServeOptions(args: readonly string[], command: OwnCommand = ownCommands.serve): ServeOptions {
+export function parseServeOptions(args: readonly string[], command: CommandDescription = ownCommands.serve): ServeOptions {
   const flags = parseProgramFlags(args, command)
   if (flags.has('ephemeral') && flags.has('data'))
     throw new UsageFailure('--ephemeral and --data cannot be combined: an ephemeral cluster deletes its files')

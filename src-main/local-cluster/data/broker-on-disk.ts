@@ -5,7 +5,7 @@ import type { OffsetAndEpoch } from '../../../broker-core/broker/consensus/ports
 import { findStoredLogEnd } from '../../../broker-core/broker/metadata-log/stored-log-end.ts'
 import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory/directory-opening.ts'
 import { formatMetaProperties, parseCleanShutdown } from '../../../broker-core/broker/storage/directory/meta-properties.ts'
-import { allOffsets } from '../../../broker-core/broker/storage/recovery/missing-ranges.ts'
+import { wholeLogMissing } from '../../../broker-core/broker/storage/recovery/missing-ranges.ts'
 import { encodeLosses, missingRecordsName } from '../../../broker-core/broker/storage/recovery/missing-records.ts'
 import type { ReadableDisk } from '../../../broker-core/kafka/env/disk.ts'
 import { nodeDisk } from '../../../broker-core/kafka/env/node/disk/disk.ts'
@@ -52,8 +52,7 @@ export function writeBrokerIdentity({ brokerId, path }: BrokerOnDisk, clusterId:
 /** Writes the replicas to the broker's missing-records file. The broker then treats them as having lost records. */
 export function markAsIncomplete({ path }: BrokerOnDisk, partitions: readonly TopicPartition[]): void {
   if (partitions.length === 0) return
-  // The range `allOffsets` says that the whole log is missing, and that its former length is unknown.
-  const text = encodeLosses(partitions.map(partition => ({ ...partition, ranges: [allOffsets] })))
+  const text = encodeLosses(partitions.map(partition => ({ ...partition, ranges: [wholeLogMissing] })))
   replaceWhole(path, missingRecordsName, [new TextEncoder().encode(text)], nodeDisk)
 }
 

@@ -1,5 +1,5 @@
 // Reads one page of the message table, by merging the records of several partitions. Each partition has a cursor. A `PageBoundary` is a position
-// between records, given as one offset for each cursor: a page goes from one cut to the next. A session is a sequence of such pages.
+// between records, given as one offset for each cursor: a page goes from one boundary to the next. A session is a sequence of such pages.
 import type { PageBoundary, RecordPage } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { PartitionCursor } from '../reading/partition-cursor.ts'

@@ -1,6 +1,6 @@
 // A session is one view of a topic, which the user pages through forwards or backwards. This file opens sessions, and closes them when
 // they are idle, when their caller is gone, or when there are too many. A *caller* is a client of the app, such as a window of the UI.
-// A page begins and ends at a *cut*, which is a list with one offset for each partition, such as [10, 40].
+// A page begins and ends at a `PageBoundary`, which is a list with one offset for each partition, such as [10, 40].
 import { randomBytes } from 'node:crypto'
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -89,7 +89,7 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
         include: createRecordPredicate(request),
         decoding,
         columns,
-        // The anchor is the cut at which the session starts. A time range needs none, because its rows are ordered by timestamp alone.
+        // The anchor is the boundary at which the session starts. A time range needs none, because its rows are ordered by timestamp alone.
         anchor: isTimeRange ? undefined : start.anchor,
       }
       sessions.set(id, { caller: caller.id, pager: new SessionPager(view, nowMs), usedAtMs: nowMs() })

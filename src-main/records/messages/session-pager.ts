@@ -54,10 +54,10 @@ export class SessionPager {
   readonly #nowMs: () => number
   /** The start and end offset of each partition, as of the last page. */
   readonly #bounds: PartitionBounds[]
-  /** For each direction: the cursors of the last page, and the cut at which they have stopped. */
+  /** For each direction: the cursors of the last page, and the boundary at which they have stopped. */
   readonly #lastCursors = new Map<
     PageRequest['direction'],
-    { readonly cursors: readonly PartitionCursor[]; readonly cut: PageBoundary }
+    { readonly cursors: readonly PartitionCursor[]; readonly boundary: PageBoundary }
   >()
   /** Partitions that the current page could not read, with the reasons. */
   #missing: string[] = []
@@ -95,15 +95,15 @@ export class SessionPager {
     const { gaps, ...page } = await readRecordPage(cursors, pageRequest, decoding, columns).finally(() => batches.clear())
 
     for (const [index, cursor] of cursors.entries()) this.#bounds[index] = cursor.bounds
-    const cut = request.direction === 'forward' ? page.end : page.start
-    this.#lastCursors.set(request.direction, { cursors, cut })
+    const boundary = request.direction === 'forward' ? page.end : page.start
+    this.#lastCursors.set(request.direction, { cursors, boundary })
     return { ...page, missing: this.#missing, coverage: reader.coverage(gaps), tookMs: this.#nowMs() - startMs }
   }
 
   /** Reuses the last page's cursors when this page continues it. Exhausted ones are replaced, because their partition may have grown. */
   #prepareCursors(request: PageRequest): readonly PartitionCursor[] {
     const last = this.#lastCursors.get(request.direction)
-    const continuesLastPage = last !== undefined && last.cut.every((offset, index) => offset === request.from[index])
+    const continuesLastPage = last !== undefined && last.boundary.every((offset, index) => offset === request.from[index])
     return this.#view.partitions.map((partition, index) => {
       const lastCursor = continuesLastPage ? last.cursors[index] : undefined
       const isReusable = lastCursor !== undefined && !lastCursor.isExhausted()
@@ -111,7 +111,7 @@ export class SessionPager {
     })
   }
 
-  /** `index` is the partition's index in a cut. */
+  /** `index` is the partition's index in a boundary. */
   #openCursor(partition: number, index: number, { direction, from, count }: PageRequest): PartitionCursor {
     const { source, include } = this.#view
     const options: CursorOptions = { partition, source, include, bounds: this.#bounds[index] as PartitionBounds }

@@ -13,7 +13,7 @@ import { encodeTransactionMarker } from '../../../broker-core/kafka/records/cont
 import type { PlannedRange } from './plan-slice.ts'
 import { cutBatch, rewriteBatch } from './rewrite-batch.ts'
 
-/** Each fetched batch has its own view of the bytes, so it starts at their beginning. */
+/** Each batch has its own view of the bytes, so it starts at their beginning. */
 const batchStart = 0
 
 export class PartitionSlice {

@@ -34,7 +34,7 @@ export async function toolInputs(installation: Installation, bootstrap: string):
 export function readFlagTables({ folder }: Installation): CommandWords {
   const path = join(folder, 'src-main', 'setup', 'flags.mjs')
   const { ownCommands, windowCommand } = createRequire(import.meta.url)(path) as typeof flagTables
-  const wordsOf = ({ flags, unused }: flagTables.OwnCommand) =>
+  const wordsOf = ({ flags, unused }: flagTables.CommandDescription) =>
     Object.entries({ ...flags, ...unused }).map(([name, { value }]) => `--${name}${value === undefined ? '' : ' VALUE'}`)
   const words = Object.entries(ownCommands).map(([name, own]) => [name, wordsOf(own)])
   return { ...Object.fromEntries(words), window: Object.keys(windowCommand.flags).map(name => `--${name}`) }

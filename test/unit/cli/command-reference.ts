@@ -1,5 +1,5 @@
 import { commandsByTask } from '../../../src-main/cli/commands.ts'
-import { flagRows, type OwnCommand, ownCommands } from '../../../src-main/setup/flags.mjs'
+import { flagRows, type CommandDescription, ownCommands } from '../../../src-main/setup/flags.mjs'
 
 const introduction = `# Command line
 
@@ -34,7 +34,7 @@ function formatTask([task, rows]: [string, (typeof commandsByTask)[string]]): st
 }
 
 function formatCommand(name: keyof typeof ownCommands): string {
-  const { flags }: OwnCommand = ownCommands[name]
+  const { flags }: CommandDescription = ownCommands[name]
   const lines = flagRows(flags).map(([flag, help]) => `- \`${flag}\`: ${help.replace(/--[a-z-]+/g, '`$&`')}`)
   return `## ${name}\n\n${notes[name]}\n\n${lines.join('\n')}`
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { allCommandNames, commandNames, clusterCommands, listOptions } from '../../../src-main/cli/commands.ts'
+import { allCommandNames, commandNames, commandLoaders, listOptions } from '../../../src-main/cli/commands.ts'
 import { formatAppHelp, formatRequestedHelp } from '../../../src-main/cli/help.ts'
 import { parseArguments } from '../../../src-main/cli/shell/options.ts'
 import { ownCommands } from '../../../src-main/setup/flags.mjs'
@@ -13,7 +13,7 @@ const referenceFolder = join(projectFolder, 'docs', 'reference')
 
 it.each(allCommandNames)('the help of %s starts with examples that its options accept', async name => {
   expect((await formatRequestedHelp('package', name)).split('\n\n')[1]).toContain(`examples:\n  brokerbench ${name}`)
-  const command = await clusterCommands[name]?.()
+  const command = await commandLoaders[name]?.()
   const ownCommand = Object.entries(ownCommands).find(([ownName]) => ownName === name)?.[1]
   for (const example of ownCommand?.examples ?? [])
     for (const [, flag] of example.replace(/ -- .*/, '').matchAll(/ --(\S+)/g))

@@ -27,7 +27,7 @@ export interface MissingRange extends OffsetRange {
 export const isGap = ({ kind }: MissingRange): boolean => kind !== 'end' && kind !== 'open-end'
 
 /** For a log that was lost together with its checkpoints, so that its former length is unknown. */
-export const allOffsets: MissingRange = { kind: 'open-end', from: 0, to: 0 }
+export const wholeLogMissing: MissingRange = { kind: 'open-end', from: 0, to: 0 }
 
 /** What a log was found to hold, and what its checkpoints say that it held. */
 export interface LogInspection {

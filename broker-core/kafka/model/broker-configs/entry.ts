@@ -47,15 +47,20 @@ export const clusterWide = (type: ConfigType, fallback: string | null, bounds: B
 })
 /** A read-only property, which only changes with a restart. */
 export const readOnly = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
-  ...clusterWide(type, fallback, bounds),
+  type,
+  fallback,
+  ...bounds,
   readOnly: true,
 })
 export const perBroker = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
-  ...clusterWide(type, fallback, bounds),
+  type,
+  fallback,
+  ...bounds,
   isPerBroker: true,
 })
 export const perListener = (type: ConfigType, fallback: string | null): BrokerConfigEntry => ({
-  ...clusterWide(type, fallback),
+  type,
+  fallback,
   isPerListener: true,
 })
 /**

@@ -1,6 +1,6 @@
 // The broker properties that Brokerbench's brokers honour. Most entries have a type, Kafka's default (null if there is none) and limits.
 // - `readOnly`: read only at startup.
-// - `dynamic`: can be changed at runtime, for one broker or for all. `perBroker`: likewise, but only for one broker.
+// - `clusterWide`: can be changed at runtime, for one broker or for all. `perBroker`: likewise, but only for one broker.
 // - `topicDefault`: the broker-wide default of the named topic config, whose type, default and limits it shares. With `null`, it has no
 //   default, because another property provides one, as `log.roll.hours` does for `log.roll.ms`.
 // - `hidden`: DescribeConfigs lists the property only where it has been set.

@@ -48,7 +48,7 @@ const metadataResponseTopic = struct({
  * - v9: compact lengths and tagged fields
  * - v10: request topicId; response topicId
  * - v11: request no longer includeClusterAuthorizedOperations; response no longer clusterAuthorizedOperations (KIP-700)
- * - v12: same layout
+ * - v12: response topic name is nullable
  * - v13: response errorCode
  */
 export const metadata = api({

@@ -2,7 +2,7 @@ import { api } from '../api.ts'
 import { int32, int64 } from '../schema/primitives.ts'
 import { stateRequest, stateResponse } from '../share-state-parts.ts'
 
-/** A group coordinator has the state of share partitions begun anew (KIP-932). */
+/** Sent by the group coordinator to the share coordinator, to initialize the state of share partitions (KIP-932). */
 export const initializeShareGroupState = api({
   key: 83,
   name: 'InitializeShareGroupState',

@@ -9,7 +9,7 @@ export const rowsHeldMax = 5_000
 /** The loaded part of a topic. Its rows are in ascending order. */
 export interface RowWindow {
   readonly rows: readonly RecordRow[]
-  /** `start` is the cut before the first row, and `end` the cut after the last. */
+  /** `start` is the boundary before the first row, and `end` the boundary after the last. */
   readonly start: PageBoundary
   readonly end: PageBoundary
   /** Whether there is nothing more to load in that direction. */
@@ -31,7 +31,7 @@ export const emptyWindow = (anchor: PageBoundary): RowWindow => ({
   firstIndex: 0,
 })
 
-/** Returns the window with a page added at one end. `partitions` are the partition numbers that the offsets of a cut belong to. */
+/** Returns the window with a page added at one end. `partitions` are the partition numbers that the offsets of a boundary belong to. */
 export function withPage(
   window: RowWindow,
   page: RecordPage,
@@ -47,7 +47,7 @@ function appendPage(window: RowWindow, page: RecordPage, partitions: readonly nu
   const dropped = rows.slice(0, excess)
   return {
     rows: excess === 0 ? rows : rows.slice(excess),
-    start: excess === 0 ? window.start : cutAfter(window.start, dropped, partitions),
+    start: excess === 0 ? window.start : boundaryAfter(window.start, dropped, partitions),
     end: page.end,
     atStart: excess === 0 && (window.atStart || (window.rows.length === 0 && page.atStart)),
     atEnd: page.atEnd,
@@ -61,25 +61,25 @@ function prependPage(window: RowWindow, page: RecordPage, partitions: readonly n
   return {
     rows: dropped.length === 0 ? rows : rows.slice(0, rowsHeldMax),
     start: page.start,
-    end: dropped.length === 0 ? window.end : cutBefore(window.end, dropped, partitions),
+    end: dropped.length === 0 ? window.end : boundaryBefore(window.end, dropped, partitions),
     atStart: page.atStart,
     atEnd: dropped.length === 0 && (window.atEnd || (window.rows.length === 0 && page.atEnd)),
     firstIndex: window.firstIndex - page.rows.length,
   }
 }
 
-/** Moves a cut forward, past the dropped rows. */
-function cutAfter(cut: PageBoundary, dropped: readonly RecordRow[], partitions: readonly number[]): PageBoundary {
+/** Moves a boundary forward, past the dropped rows. */
+function boundaryAfter(boundary: PageBoundary, dropped: readonly RecordRow[], partitions: readonly number[]): PageBoundary {
   // The map keeps the last row of each partition. A row with `damage` represents a range of unreadable offsets.
   const nextOffsets = new Map(dropped.map(row => [row.partition, (row.damage?.lastOffset ?? row.offset) + 1]))
-  return cut.map((offset, index) => Math.max(offset, nextOffsets.get(partitions[index] as number) ?? offset))
+  return boundary.map((offset, index) => Math.max(offset, nextOffsets.get(partitions[index] as number) ?? offset))
 }
 
-/** Moves a cut back, to before the dropped rows. */
-function cutBefore(cut: PageBoundary, dropped: readonly RecordRow[], partitions: readonly number[]): PageBoundary {
+/** Moves a boundary back, to before the dropped rows. */
+function boundaryBefore(boundary: PageBoundary, dropped: readonly RecordRow[], partitions: readonly number[]): PageBoundary {
   // The rows are reversed, so that the map keeps the first row of each partition.
   const firstOffsets = new Map(dropped.toReversed().map(row => [row.partition, row.offset]))
-  return cut.map((offset, index) => Math.min(offset, firstOffsets.get(partitions[index] as number) ?? offset))
+  return boundary.map((offset, index) => Math.min(offset, firstOffsets.get(partitions[index] as number) ?? offset))
 }
 
 export const rowKey = (row: { readonly partition: number; readonly offset: number }): string => `${row.partition}:${row.offset}`
@@ -92,7 +92,7 @@ export function parseRowKey(key: string): { readonly partition: number; readonly
 /** A position within a session, from which a later session of the same range can continue. */
 export interface ReadingPosition {
   readonly partitions: readonly number[]
-  /** In the order of `partitions`. */
+  /** In the order of `partitions`. The name is part of the stored format of a tab. */
   readonly cut: PageBoundary
 }
 
@@ -101,7 +101,7 @@ export function positionOfRow(window: RowWindow, row: RecordRow, session: Record
   const index = window.rows.findIndex(one => rowKey(one) === rowKey(row))
   if (index === -1) return null
   const partitions = session.partitions.map(({ partition }) => partition)
-  return { partitions, cut: cutAfter(window.start, window.rows.slice(0, index), partitions) }
+  return { partitions, cut: boundaryAfter(window.start, window.rows.slice(0, index), partitions) }
 }
 
 /** Makes a session start at a position. Offsets that no longer exist are replaced by the nearest that do. */

@@ -10,7 +10,7 @@ import {
   summarizeFollowerLag,
   formatFollowerLags,
   formatIsrList,
-  hasOpenTransaction,
+  isBlockedByTransaction,
   hasReplicaProblem,
   formatLeader,
   summarizeIsr,
@@ -172,9 +172,9 @@ function chooseIsrTone(row: PartitionView): 'muted' | 'warn' | 'bad' {
 }
 
 function stableCell(row: PartitionView) {
-  const title = hasOpenTransaction(row) ? words.heldBack : formatCount(row.lastStableOffset)
+  const title = isBlockedByTransaction(row) ? words.heldBack : formatCount(row.lastStableOffset)
   return (
-    <span className={hasOpenTransaction(row) ? 'warn' : 'muted'} title={title}>
+    <span className={isBlockedByTransaction(row) ? 'warn' : 'muted'} title={title}>
       {formatLastStableOffset(row)}
     </span>
   )
@@ -196,7 +196,7 @@ const leaderErrorPx = 118
 export function computePartitionWidths(rows: readonly PartitionView[]): PartitionWidths {
   const showsLeaderError = rows.some(row => hasLeader(row) && row.error !== null)
   // The last stable offset is shown as a number only if it differs from the end offset.
-  const getShownStableOffset = (row: PartitionView) => (hasOpenTransaction(row) ? row.lastStableOffset : null)
+  const getShownStableOffset = (row: PartitionView) => (isBlockedByTransaction(row) ? row.lastStableOffset : null)
   return {
     leader: showsLeaderError ? leaderErrorPx : fitProportional(findLongestText(rows, formatLeader), 70),
     replicas: fitMonospace(findLongestText(rows, formatReplicas), 80),

@@ -58,7 +58,7 @@ export const offsetCountOf = ({ startOffset, endOffset }: PartitionView): number
   startOffset === null || endOffset === null ? null : endOffset - startOffset
 
 /** Whether an open transaction stops read_committed consumers before the end of the partition. */
-export const hasOpenTransaction = ({ endOffset, lastStableOffset }: PartitionView): boolean =>
+export const isBlockedByTransaction = ({ endOffset, lastStableOffset }: PartitionView): boolean =>
   endOffset !== null && lastStableOffset !== null && lastStableOffset < endOffset
 
 /** Formats the last stable offset, abbreviated in the usual case that it equals the end offset. */

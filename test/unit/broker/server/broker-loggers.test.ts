@@ -8,8 +8,8 @@ import { sourceFiles } from '../../../tidy/source-files.ts'
 
 const shown: string[] = []
 const quietSink = {
-  write: (level: string, event: string, _fields?: object, isAskedFor?: boolean) => {
-    if (level === 'warn' || isAskedFor === true) shown.push(event)
+  write: (level: string, event: string, _fields?: object, overridesMinimumLevel?: boolean) => {
+    if (level === 'warn' || overridesMinimumLevel === true) shown.push(event)
   },
 }
 const context = {} as RequestContext

@@ -17,7 +17,7 @@ function topicOf(length: number) {
   })
   const cutAt = (index: number): PageBoundary =>
     partitions.map(partition => rows.slice(0, index).filter(row => row.partition === partition).length)
-  const indexOf = (cut: PageBoundary) => cut.reduce((sum, offset) => sum + offset, 0)
+  const indexOf = (boundary: PageBoundary) => boundary.reduce((sum, offset) => sum + offset, 0)
   const page = (from: PageBoundary, direction: 'forward' | 'backward', count: number): RecordPage => {
     const at = indexOf(from)
     const [start, end] = direction === 'forward' ? [at, Math.min(length, at + count)] : [Math.max(0, at - count), at]

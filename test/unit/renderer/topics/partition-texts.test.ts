@@ -60,10 +60,9 @@ describe('partition cells', () => {
     expect(texts.formatLastStableOffset(partition())).toBe('the end')
     expect(texts.formatLastStableOffset(partition({ lastStableOffset: 5 }))).toBe('5')
     expect(texts.formatLastStableOffset(partition({ lastStableOffset: null, endOffset: null }))).toBe('—')
-    expect([texts.hasOpenTransaction(partition()), texts.hasOpenTransaction(partition({ lastStableOffset: 5 }))]).toEqual([
-      false,
-      true,
-    ])
+    expect([texts.isBlockedByTransaction(partition()), texts.isBlockedByTransaction(partition({ lastStableOffset: 5 }))]).toEqual(
+      [false, true],
+    )
   })
 })
 
