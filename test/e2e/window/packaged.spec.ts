@@ -99,8 +99,9 @@ test('ends after a mistake instead of waiting for a click, and says when there i
 test('starts with three brokers and a sandboxed page, and announces a new version', async () => {
   const started = await startPackaged()
   try {
-    const page = started.browser.contexts()[0]?.pages()[0] ?? (await started.browser.contexts()[0]?.waitForEvent('page'))
+    const page = started.browser.contexts()[0]?.pages()[0]
     if (page === undefined) throw new Error('the packaged program has no page')
+    page.setDefaultTimeout(60_000)
     await expect(brokerRows(page)).toHaveCount(3)
     expect(await page.evaluate(() => ['require', 'process', 'module', 'Buffer'].filter(name => name in globalThis))).toEqual([])
     await page.evaluate(() => void (location.hash = '#/settings'))
@@ -145,7 +146,9 @@ async function startPackaged(): Promise<Packaged> {
   ]
   const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] })
   const ended = new Promise(resolve => child.once('exit', resolve))
-  const browser = await connectedTo(await debuggerAddress(child))
+  const address = await debuggerAddress(child)
+  await waitForPage(address)
+  const browser = await chromium.connectOverCDP(address, { timeout: 60_000 })
   return {
     browser,
     async close() {
@@ -157,13 +160,15 @@ async function startPackaged(): Promise<Packaged> {
   }
 }
 
-/** A connection made while the app is creating its window may never get a response, so this retries. */
-async function connectedTo(address: string): Promise<Browser> {
-  for (const timeout of [10_000, 30_000]) {
-    const browser = await chromium.connectOverCDP(address, { timeout }).catch(() => undefined)
-    if (browser !== undefined) return browser
-  }
-  return chromium.connectOverCDP(address, { timeout: 60_000 })
+/**
+ * The debugging port opens before the window does. If Playwright connects while the window is being created, it may never get a response
+ * or never report the page. Listing the targets does not attach to them, and a page has its title only once its document is loading.
+ */
+async function waitForPage(address: string): Promise<void> {
+  const listTargets = async (): Promise<unknown> => (await fetch(`http://${new URL(address).host}/json/list`)).json()
+  await expect
+    .poll(listTargets)
+    .toContainEqual(expect.objectContaining({ type: 'page', title: expect.stringContaining('Brokerbench') }))
 }
 
 /** Chromium's sandbox cannot run as root. */
