@@ -25,7 +25,10 @@ function assemble(parts: readonly GroupListPart[]) {
 }
 
 it('a large cluster sends the UI only what it shows, and what has changed', () => {
-  const spec = companyCluster(0.05, { hasGroupOnEveryTopic: true })
+  // Either subscription starts the polling, and the other may be up to 100 ms later (see `simulateWorkbench`). Without this latency,
+  // the groups could already have been read by then.
+  const link = { roundTripMs: 100, megabitsPerSecond: 1_000 }
+  const spec = { ...companyCluster(0.05, { hasGroupOnEveryTopic: true }), link }
   return simulateLargeWorkbench(spec, async ({ cluster, workbench: { call, stream, connection }, waitFor, sleep }) => {
     const abort = new AbortController()
     const parts = collect(stream('groups.watch', { connection }, abort.signal))
