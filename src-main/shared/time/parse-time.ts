@@ -112,13 +112,18 @@ function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): st
   })
 }
 
+/** Days that are missing from their month in some or all years. */
+const doubtfulDay = /^\d{4}-(?:02-(?:29|30|31)|(?:04|06|09|11)-31)/
+
+/** `Date` reads 30 February as 2 March. Finding that out takes a second parse, so it is done only for doubtful days. */
+const rollsOver = (isoText: string): boolean =>
+  doubtfulDay.test(isoText) && new Date(isoText.slice(0, 10)).getUTCDate() !== Number(isoText.slice(8, 10))
+
 /** A fast path for the most common format, because a file may contain a million timestamps. */
 function parseIsoTimestamp(text: string): ParsedTime | undefined {
   if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{3})?Z$/.test(text)) return undefined
   const timestampMs = Date.parse(text)
-  // `Date` rolls an invalid day over, so it reads 30 February as 2 March.
-  const isValidDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
-  return Number.isNaN(timestampMs) || !isValidDay ? undefined : { timestampMs, note: null }
+  return Number.isNaN(timestampMs) || rollsOver(text) ? undefined : { timestampMs, note: null }
 }
 
 /** Parses `now`, `-15m`, `now-15m`, `2 hours ago` or `an hour ago`. */
