@@ -7,6 +7,7 @@ import type { ConnectionView, RegistrySettings, GlueSettings } from '../../../..
 import { dialogTexts } from './dialog-texts.ts'
 import type { SecretDraft } from './secret-draft.ts'
 import { usesAwsProfile } from '../security/sasl-draft.ts'
+import { isInvalidCertificate, isPem } from '../security/tls-draft.ts'
 
 /** The schema registry and Kafka Connect have the same fields, prefixed with these names: `registryUrl` and `connectUrl`, and so on. */
 export const services = ['registry', 'connect'] as const
@@ -95,7 +96,6 @@ const proxyUrlPattern = /^https?:\/\/[^\s/?#@]+\/?$/
 const glueEndpointPattern = /^https?:\/\/[^\s/?#@,]+\/?$/
 /** An OAuth token endpoint may be any HTTP(S) URL without a fragment. */
 const tokenUrlPattern = /^https?:\/\/[^\s#]+$/
-const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
 function validateService(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
   const problems: ServiceProblems = {}
@@ -103,7 +103,7 @@ function validateService(service: Service, draft: AllServicesDraft, storedSecret
   if (urls.length === 0) return problems
   if (!urls.every(url => serviceUrlPattern.test(url))) problems[`${service}Url`] = dialogTexts.service.addressError
   for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
-    if (draft[field].trim() !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
+    if (isInvalidCertificate(draft[field])) problems[field] = dialogTexts.tls.notPem
   const keyProblem = validatePrivateKey(service, draft, storedSecrets)
   if (keyProblem !== undefined) problems[`${service}KeyPem`] = keyProblem
   const proxyUrl = draft[`${service}ProxyUrl`].trim()
@@ -114,7 +114,7 @@ function validateService(service: Service, draft: AllServicesDraft, storedSecret
 /** A newly entered key must be PEM. A client certificate needs a key, either a new one or a stored one. */
 function validatePrivateKey(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): string | undefined {
   const privateKey = draft[`${service}KeyPem`]
-  if (privateKey.text !== '') return pemStart.test(privateKey.text) ? undefined : dialogTexts.tls.notPem
+  if (privateKey.text !== '') return isPem(privateKey.text) ? undefined : dialogTexts.tls.notPem
   const hasCertificate = draft[`${service}CertificatePem`].trim() !== ''
   const isKeyStored = isStored(storedSecrets, service, 'KeyPem') && !privateKey.isForgotten
   return hasCertificate && !isKeyStored ? dialogTexts.tls.keyMissing : undefined

@@ -33,10 +33,10 @@ export const createTlsDraft = (security: ConnectionSecurity | null): TlsDraft =>
 export const hasEncryptedKey = ({ keyPem }: TlsDraft): boolean =>
   /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(keyPem.text)
 
-const blankToNull = (text: string): string | null => (text.trim() === '' ? null : text)
+export const isPem = (text: string): boolean => /-----BEGIN [A-Z0-9 ]+-----/.test(text)
 
-const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
-const isInvalidPem = (text: string | null): boolean => text !== null && !pemStart.test(text)
+/** A blank certificate field is saved as empty, so it is valid. */
+export const isInvalidCertificate = (text: string): boolean => text.trim() !== '' && !isPem(text)
 
 type TlsProblems = { -readonly [Field in keyof TlsDraft]?: string }
 
@@ -44,12 +44,11 @@ type TlsProblems = { -readonly [Field in keyof TlsDraft]?: string }
 export function validateTlsDraft(draft: TlsDraft, isKeyStored: boolean): TlsProblems {
   const tlsTexts = dialogTexts.tls
   const problems: TlsProblems = {}
-  const certificatePem = blankToNull(draft.certificatePem)
-  if (isInvalidPem(blankToNull(draft.caPem))) problems.caPem = tlsTexts.notPem
-  if (isInvalidPem(certificatePem)) problems.certificatePem = tlsTexts.notPem
-  if (draft.keyPem.text !== '' && isInvalidPem(draft.keyPem.text)) problems.keyPem = tlsTexts.notPem
+  if (isInvalidCertificate(draft.caPem)) problems.caPem = tlsTexts.notPem
+  if (isInvalidCertificate(draft.certificatePem)) problems.certificatePem = tlsTexts.notPem
+  if (draft.keyPem.text !== '' && !isPem(draft.keyPem.text)) problems.keyPem = tlsTexts.notPem
   const hasKey = draft.keyPem.text !== '' || isKeyStored
-  if (certificatePem !== null && !hasKey) problems.keyPem = tlsTexts.keyMissing
+  if (draft.certificatePem.trim() !== '' && !hasKey) problems.keyPem = tlsTexts.keyMissing
   if (hasEncryptedKey(draft) && draft.keyPassword === '') problems.keyPassword = tlsTexts.keyPasswordMissing
   return problems
 }
@@ -59,6 +58,8 @@ type TlsSettings = Pick<SecurityInput, 'caPem' | 'certificatePem' | 'serverName'
 
 /** The values that are saved for a protocol without TLS. */
 export const settingsWithoutTls: TlsSettings = { caPem: null, certificatePem: null, serverName: null, verify: true }
+
+const blankToNull = (text: string): string | null => (text.trim() === '' ? null : text)
 
 /** The private key is not included, because it is sent with the other secrets. */
 export const buildTlsSettings = (draft: TlsDraft): TlsSettings => ({
