@@ -6,7 +6,7 @@ import { FailureState } from '../../../widgets/display/states.tsx'
 import type { RecordId } from '../../../common/records/compare-pair.ts'
 import { byteTarget, bytesPerRowIn, type HexWindow, hexWindow, rowPx, scrollTopFor } from './hex-layout.ts'
 import { HexRow } from './hex-row.tsx'
-import { type ByteSelection, formatSelectionForCopy, HexSelection } from './hex-selection.tsx'
+import { type ByteSelection, formatSelectionForCopy, HexSelection, toSpan } from './hex-selection.tsx'
 import type { PartName } from '../../../common/records/read-part.ts'
 import type { ChosenField, FieldLink } from '../use-field-link.ts'
 import { usePartBytes } from '../use-part-bytes.ts'
@@ -121,9 +121,6 @@ function listRows(
     return { rowIndex, span: { from, to: Math.min(totalBytes, from + bytesPerRow) } }
   })
 }
-
-/** Converts a selection to a span, whose ends are in ascending order and whose `to` is exclusive. */
-const toSpan = ({ from, to }: ByteSelection): Span => ({ from: Math.min(from, to), to: Math.max(from, to) + 1 })
 
 /** Selects the bytes of a field that was chosen in the text: its value, or the whole field if the value has no bytes. */
 function useSelectChosenField(chosen: ChosenField | undefined, onSelect: (selection: ByteSelection) => void): void {

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import type { Span } from '../../../../src-main/contract/views/records.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import type { FieldLink } from '../use-field-link.ts'
 import { texts } from '../texts.ts'
@@ -10,6 +11,9 @@ export interface ByteSelection {
   readonly from: number
   readonly to: number
 }
+
+/** Converts a selection to a span, whose ends are in ascending order and whose `to` is exclusive. */
+export const toSpan = ({ from, to }: ByteSelection): Span => ({ from: Math.min(from, to), to: Math.max(from, to) + 1 })
 
 /** How many selected bytes are shown as text. */
 const textBytesMax = 480
@@ -31,8 +35,8 @@ export interface HexSelectionProps {
  */
 export function HexSelection({ selection, totalBytes, at: readByte, link }: HexSelectionProps) {
   const [isLittleEndian, setLittleEndian] = useState(false)
-  const start = Math.min(selection.from, selection.to)
-  const selectedCount = Math.abs(selection.to - selection.from) + 1
+  const { from: start, to: end } = toSpan(selection)
+  const selectedCount = end - start
   const isSingleByte = selectedCount === 1
   const wantedCount = isSingleByte ? numberBytesMax : Math.min(selectedCount, textBytesMax)
   const bytes = readLoadedBytes(readByte, start, Math.min(start + wantedCount, totalBytes))
@@ -57,9 +61,9 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
 const copyBytesMax = 65_536
 
 /** Formats the selected bytes as hex, such as `7b 22 69`. If only the first of them are included, the confirmation says so. */
-export function formatSelectionForCopy({ from, to }: ByteSelection, readByte: HexSelectionProps['at']) {
-  const start = Math.min(from, to)
-  const selectedCount = Math.abs(to - from) + 1
+export function formatSelectionForCopy(selection: ByteSelection, readByte: HexSelectionProps['at']) {
+  const { from: start, to: end } = toSpan(selection)
+  const selectedCount = end - start
   const bytes = readLoadedBytes(readByte, start, start + Math.min(selectedCount, copyBytesMax))
   return {
     hex: Array.from(bytes, byteHex).join(' '),
