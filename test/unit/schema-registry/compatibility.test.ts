@@ -33,6 +33,21 @@ describe('which schema reads what another one wrote', () => {
     },
   )
 
+  it.each(['constructor', 'toString', '__proto__'])('treats a JSON property called %s like any other', inheritedName => {
+    const compareAllPairs = (name: string) => {
+      const schemas = [
+        {},
+        { additionalProperties: false },
+        { properties: { [name]: { type: 'string' } } },
+        { patternProperties: { [name]: { type: 'string' } }, additionalProperties: false },
+        { required: [name] },
+        { dependencies: { [name]: {} } },
+      ].map(keywords => readSchema('JSON', JSON.stringify({ type: 'object', ...keywords }), []))
+      return schemas.map(reader => schemas.map(writer => findReadProblems(reader, writer).map(({ rule }) => rule)))
+    }
+    expect(compareAllPairs(inheritedName)).toEqual(compareAllPairs('team'))
+  })
+
   it.each([
     ['the same', 10, []],
     ['a narrower', 5, ['NOT_TYPE_EXTENDED', 'MAX_LENGTH_DECREASED']],

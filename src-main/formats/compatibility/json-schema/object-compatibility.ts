@@ -48,8 +48,8 @@ export class ObjectComparison {
       const path = `${this.#path}/properties/${name}`
       const problems = this.#compare(findPropertySchema(this.#reader, name), findPropertySchema(this.#writer, name), path)
       if (problems.length === 0) return []
-      const isAdded = !(name in writerProperties)
-      const isRemoved = !(name in readerProperties)
+      const isAdded = !Object.hasOwn(writerProperties, name)
+      const isRemoved = !Object.hasOwn(readerProperties, name)
       if (isAdded)
         return [
           { rule: 'PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL', path, text: `${name} is new, but could have had other values before` },
@@ -87,7 +87,7 @@ export class ObjectComparison {
     const writerProperties = getObjectKeyword(this.#writer, 'properties')
     const newlyRequired = getListKeyword(this.#reader, 'required').filter(name => !requiredByWriter.has(name))
     return newlyRequired.flatMap(name => {
-      const property = readerProperties[name]
+      const property = getOwnMember(readerProperties, name)
       // As in Confluent's registry, only the names that are listed in `properties` count.
       if (property === undefined) return []
       // A property that was added to an open content model is left to `#compareProperties`, unless a lenient comparison ignores its result.
@@ -110,7 +110,7 @@ export class ObjectComparison {
     const writerDependencies = getDependencies(this.#writer)
     return Object.entries(getDependencies(this.#reader)).flatMap(([name, dependency]) => {
       const path = `${this.#path}/dependencies/${name}`
-      const isMet = this.#isDependencyMet(dependency, writerDependencies[name], path)
+      const isMet = this.#isDependencyMet(dependency, getOwnMember(writerDependencies, name), path)
       return isMet ? [] : [{ rule: 'DEPENDENCY_ADDED', path, text: `${name} asks for more than before` }]
     })
   }
@@ -134,6 +134,9 @@ export class ObjectComparison {
 const getObjectKeyword = (keywords: JsonMembers, name: string): JsonMembers => (isObject(keywords[name]) ? keywords[name] : {})
 const getListKeyword = (keywords: JsonMembers, name: string): readonly string[] =>
   Array.isArray(keywords[name]) ? (keywords[name] as unknown[]).map(String) : []
+
+/** A schema may use any name, including one that every JavaScript object inherits, such as `constructor`. */
+const getOwnMember = (members: JsonMembers, name: string): unknown => (Object.hasOwn(members, name) ? members[name] : undefined)
 
 /** The violations that a lenient comparison ignores. */
 const lenientRules: ReadonlySet<string> = new Set([
@@ -162,7 +165,8 @@ function findPropertySchema(keywords: JsonMembers, name: string): JsonNode {
 
 /** The schema for exactly this entry of `patternProperties`, otherwise that for all other properties. */
 const findPatternSchema = (keywords: JsonMembers, pattern: string): JsonNode =>
-  (getObjectKeyword(keywords, 'patternProperties')[pattern] as JsonNode | undefined) ?? getAdditionalProperties(keywords)
+  (getOwnMember(getObjectKeyword(keywords, 'patternProperties'), pattern) as JsonNode | undefined) ??
+  getAdditionalProperties(keywords)
 
 /** Uses RE2, which runs in linear time. Patterns that it does not support, such as lookaheads, never match. */
 function matchesPattern(pattern: string, name: string): boolean {
