@@ -34,7 +34,8 @@ const applyScramMechanism: SettingHandler = (value, draft, setting) =>
 export function applyJaas(value: string, draft: RecognizedSettings): string | undefined {
   draft.hasLoginModule = true
   const jaas = parseJaas(value)
-  if (jaas === undefined) return 'sasl.jaas.config must be a single login module with its options.'
+  if (jaas === undefined)
+    return 'sasl.jaas.config must be a single login module with its options. Check for an unescaped quotation mark inside a value.'
   const className = jaas.module.split('.').at(-1) ?? ''
   const applyModule = Object.hasOwn(loginModuleHandlers, className) ? loginModuleHandlers[className] : undefined
   if (applyModule === undefined) return `sasl.jaas.config uses ${jaas.module}, which is not supported.`
