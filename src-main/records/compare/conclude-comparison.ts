@@ -75,7 +75,9 @@ function listNotes(
     keepsTimestamps && 'The delay is unknown: the records keep their timestamps, as in a mirror.',
     delay !== null && delay.minMs < 0 && 'Some delays are negative: the clocks differ, or the timestamps are event times.',
     paired > 0 && paired < first.records && `Order and delay cover the ${plural(paired, 'record')} whose counterpart is certain.`,
-    paired === 0 && first.records > 0 && 'Order and delay are unknown, because no record has a certain counterpart.',
+    paired === 0 &&
+      first.records > 0 &&
+      'Order and delay are unknown, because no record has a certain counterpart. This can happen if links repeat, or if records are missing or compacted.',
     counts.inFlight > 0 && 'A record counts as in flight until later ones have overtaken it, unless the topics are settled.',
     inFlightAgeMs > notableAgeMs &&
       `The oldest listed record that is possibly in flight is ${formatDuration(inFlightAgeMs)} old.`,

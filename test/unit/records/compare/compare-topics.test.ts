@@ -247,6 +247,12 @@ describe('a comparison', () => {
     expect(result.notes.join(' ')).toMatch(note)
   })
 
+  it('says what can make every counterpart uncertain', async () => {
+    const compare = await startClusters()
+    const { notes } = await compare(parseLog('1 1'), parseLog('1'))
+    expect(notes.join(' ')).toMatch(/no record has a certain counterpart\. .*links repeat/)
+  })
+
   it.each<[number[], Partial<Comparison['delay']>, RegExp]>([
     [[5, 9, 7], { pairs: 3, minMs: 5, medianMs: 7, maxMs: 9 }, /^$/],
     [[0, 0, 3], null, /keep their timestamps/],
