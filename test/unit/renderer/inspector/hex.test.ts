@@ -102,6 +102,7 @@ describe('selected bytes', () => {
 
   it.each([
     { from: 3, to: 1, loadedBytes: 10, copiedBytes: 3, confirmation: 'Copied bytes as hex' },
+    { from: 69_000, to: 69_001, loadedBytes: 70_000, copiedBytes: 2, confirmation: 'Copied bytes as hex' },
     { from: 0, to: 9, loadedBytes: 4, copiedBytes: 4, confirmation: 'Copied only the first 4 of 10 bytes as hex' },
     {
       from: 0,
