@@ -1,3 +1,4 @@
+import { parseIsoMs } from '../../shared/time/parse-date.ts'
 import { isPlausibleTime } from '../../shared/time/record-time.ts'
 import type { DateStats, NumberStats } from '../../contract/views/stats.ts'
 import { detach } from './value-counts.ts'
@@ -20,8 +21,8 @@ export class DateRange {
     const match = json.charCodeAt(5) === hyphen ? isoTime.exec(json) : null
     if (match === null) return
     const [, date, time = '00:00', zone = 'Z'] = match
-    // `Date.parse` needs an offset such as `+01` written as `+01:00`.
-    const timeMs = Date.parse(`${date}T${time}${zone.length === 3 ? `${zone}:00` : zone}`)
+    // `parseIsoMs` needs an offset such as `+01` written as `+01:00`.
+    const timeMs = parseIsoMs(`${date}T${time}${zone.length === 3 ? `${zone}:00` : zone}`)
     if (Number.isNaN(timeMs)) return
     this.#count += 1
     // Times in the same millisecond are compared as text. `detach` copies a string, so that it doesn't keep its whole record in memory.

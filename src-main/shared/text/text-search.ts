@@ -5,6 +5,7 @@
 import { dayMs, minuteMs } from '../time/time-units.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { bytesText } from './amounts.ts'
+import { parseIsoMs } from '../time/parse-date.ts'
 import { detectOddTime } from '../time/record-time.ts'
 import { zoneOffsetMs } from '../time/time-zone.ts'
 import { ungroupDigits } from './typed-number.ts'
@@ -101,7 +102,8 @@ function createOffsetOrTimeTest(word: string, timeZone: string): SearchTerm['mat
   const spanMs = isDate ? dayMs : measureTimeOfDayMs(word)
   if (spanMs === undefined) return undefined
   // For a date, this is its midnight. For a time of day, it is the time since midnight, which is the same as its timestamp on 1970-01-01.
-  const fromMs = Date.parse(isDate ? `${word}T00:00Z` : `1970-01-01T${word}Z`)
+  const fromMs = parseIsoMs(isDate ? `${word}T00:00Z` : `1970-01-01T${word}Z`)
+  if (Number.isNaN(fromMs)) return undefined
   return (_offset, timestampMs) => {
     // A timestamp that is missing, or is not in milliseconds, is not shown as a date.
     if (timestampMs < 0 || detectOddTime(timestampMs) !== undefined) return false

@@ -103,3 +103,13 @@ const spellOut = ({ year, month, day }: Day): string => `${day} ${monthNames[mon
 
 const describeAmbiguity = (text: string, one: Day, other: Day): string =>
   `${text} could mean ${spellOut(one)} or ${spellOut(other)}: write ${formatIsoDay(one)} or ${formatIsoDay(other)}`
+
+/** Days that are missing from their month in some or all years. */
+const doubtfulDay = /^\d{4}-(?:02-(?:29|30|31)|(?:04|06|09|11)-31)/
+
+/** Parses an ISO 8601 timestamp, or returns NaN. Use it instead of `Date.parse` on input, because that reads 30 February as 2 March. */
+export function parseIsoMs(isoText: string): number {
+  // Detecting a rollover takes a second parse, so it is done only for doubtful days.
+  const rollsOver = doubtfulDay.test(isoText) && new Date(isoText.slice(0, 10)).getUTCDate() !== Number(isoText.slice(8, 10))
+  return rollsOver ? Number.NaN : Date.parse(isoText)
+}

@@ -2,7 +2,7 @@
 // UTC (`asUtc`), and the zone is applied afterwards. For example, `13.08.2024 11:42 CEST` first becomes 11:42 UTC, and then 09:42 UTC.
 import { dayMs } from './time-units.ts'
 import { parseDurationMs } from '../text/amounts.ts'
-import { parseCalendarDate, type DateOrder } from './parse-date.ts'
+import { parseCalendarDate, parseIsoMs, type DateOrder } from './parse-date.ts'
 import { applyTypedZone, parseClockMs, trailingTimeOfDay } from './time-of-day.ts'
 import { resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
 
@@ -112,18 +112,11 @@ function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): st
   })
 }
 
-/** Days that are missing from their month in some or all years. */
-const doubtfulDay = /^\d{4}-(?:02-(?:29|30|31)|(?:04|06|09|11)-31)/
-
-/** `Date` reads 30 February as 2 March. Finding that out takes a second parse, so it is done only for doubtful days. */
-const rollsOver = (isoText: string): boolean =>
-  doubtfulDay.test(isoText) && new Date(isoText.slice(0, 10)).getUTCDate() !== Number(isoText.slice(8, 10))
-
 /** A fast path for the most common format, because a file may contain a million timestamps. */
 function parseIsoTimestamp(text: string): ParsedTime | undefined {
   if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{3})?Z$/.test(text)) return undefined
-  const timestampMs = Date.parse(text)
-  return Number.isNaN(timestampMs) || rollsOver(text) ? undefined : { timestampMs, note: null }
+  const timestampMs = parseIsoMs(text)
+  return Number.isNaN(timestampMs) ? undefined : { timestampMs, note: null }
 }
 
 /** Parses `now`, `-15m`, `now-15m`, `2 hours ago` or `an hour ago`. */

@@ -45,7 +45,12 @@ describe('the new offsets of a group', () => {
     ['2020-01-01T02:00:00.000+02:00', Date.UTC(2020, 0, 1)],
     ['2020-01-01T02:00:00.000+02', Date.UTC(2020, 0, 1)],
     ['2019-12-31T16:00:00.000-0800', Date.UTC(2020, 0, 1)],
+    ['2024-02-29T23:00:00.000-02', Date.UTC(2024, 2, 1, 1)],
   ])('the time %s', (text, expected) => expect(parseResetTimestamp(text)).toBe(expected))
+
+  it.each(['2026-02-29T00:00:00.000', '2026-11-31T08:00:00.000+01:00'])('rejects the impossible day in %s', text => {
+    expect(() => parseResetTimestamp(text)).toThrow(`${text} is not a valid time`)
+  })
 
   it.each([',', ';', '\t'])('reads a file with column names and the separator %j', separator => {
     const text = 'topic,partition,offset\norders,0,1\n'.replaceAll(',', separator)

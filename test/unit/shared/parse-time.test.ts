@@ -80,6 +80,17 @@ describe('parsing times', () => {
     expect(parseTime(text, { timeZone: 'UTC', nowMs })).toHaveProperty('problem')
   })
 
+  it.each([
+    [2024, 366],
+    [2026, 365],
+    [2100, 365],
+  ])('the year %i has %i valid days', (year, dayCount) => {
+    const countTo = (length: number) => Array.from({ length }, (_, index) => String(index + 1).padStart(2, '0'))
+    const timestamps = countTo(12).flatMap(month => countTo(31).map(day => `${year}-${month}-${day}T12:00:00Z`))
+    const accepted = timestamps.filter(text => 'timestampMs' in parseTime(text, { timeZone: 'UTC', nowMs }))
+    expect(accepted).toHaveLength(dayCount)
+  })
+
   it('a date with ambiguous day and month is rejected with both meanings, unless the order is known', () => {
     const read = (text: string, dateOrder?: 'day-first' | 'month-first') => {
       const parsed = parseTime(text, { timeZone: 'UTC', nowMs: null, dateOrder: dateOrder ?? null })

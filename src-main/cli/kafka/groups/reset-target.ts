@@ -1,5 +1,6 @@
 // Parses the options of `--reset-offsets` that say where to move a group's offsets, including the CSV file of `--from-file`.
 import { parseIsoDurationMs } from '../../../shared/text/amounts.ts'
+import { parseIsoMs } from '../../../shared/time/parse-date.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { FailureError } from '../../../contract/failure.ts'
@@ -114,7 +115,7 @@ const dateTimePattern = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3}
 const zonePattern = String.raw`Z|[+-]\d\d(?::?\d\d)?`
 const timestampPattern = new RegExp(`^(${dateTimePattern})(${zonePattern})?$`)
 
-/** Rewrites `+02` and `+0200` as `+02:00`, the standard form for `Date.parse`. */
+/** Rewrites `+02` and `+0200` as `+02:00`, the form that `parseIsoMs` needs. */
 function normalizeZone(zone: string): string {
   if (zone === 'Z') return zone
   const signAndHours = zone.slice(0, 3)
@@ -126,7 +127,7 @@ function normalizeZone(zone: string): string {
 export function parseResetTimestamp(value: string): number {
   const match = timestampPattern.exec(value.trim())
   const [, dateTime = '', zone = 'Z'] = match ?? []
-  const timestampMs = match === null ? Number.NaN : Date.parse(`${dateTime}${normalizeZone(zone)}`)
+  const timestampMs = match === null ? Number.NaN : parseIsoMs(`${dateTime}${normalizeZone(zone)}`)
   if (Number.isNaN(timestampMs))
     throw new CommandFailure(`${value} is not a valid time: expected a value like 2026-01-31T08:00:00.000`)
   return timestampMs

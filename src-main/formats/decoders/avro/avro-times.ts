@@ -1,6 +1,7 @@
 // Converts Avro's dates, times and durations to ISO 8601 text and back, without losing digits. Avro counts a date in days since 1970, and
 // a time in ticks, which are milliseconds, microseconds or nanoseconds depending on the logical type.
 // The messages of parse errors have no subject ("is not a date…"), because the caller puts the invalid value in front of them.
+import { parseIsoMs } from '../../../shared/time/parse-date.ts'
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { formatFraction, formatSecond } from '../value-text.ts'
 
@@ -100,9 +101,8 @@ function parseZoneOffsetSeconds(zone = 'Z'): number {
 
 /** Returns the days since the epoch, or undefined for a date that does not exist. */
 function tryParseDate(date: string): number | undefined {
-  const atMs = Date.parse(`${date}T00:00:00Z`)
-  if (Number.isNaN(atMs) || new Date(atMs).toISOString().slice(0, dateChars) !== date) return undefined
-  return atMs / dayMs
+  const atMs = parseIsoMs(`${date}T00:00:00Z`)
+  return Number.isNaN(atMs) ? undefined : atMs / dayMs
 }
 
 /** Matches a time such as `11:42` or `11:42:00.5`. */

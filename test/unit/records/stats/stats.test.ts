@@ -148,6 +148,7 @@ describe('the statistics of a field', () => {
     ],
     [['1700000000001', '1700000000000'], '2023-11-14T22:13:20.000Z', '2023-11-14T22:13:20.001Z'],
     [['1700000000000', '5'], undefined, undefined],
+    [['"2024-02-29"', '"2026-02-29"', '"2026-04-31T10:00Z"'], '2024-02-29', '2024-02-29'],
   ])('give the range of the dates %j', (tokens, earliest, latest) => {
     const { dates } = summarizeTokens(...tokens)
     expect([dates?.earliest, dates?.latest]).toEqual([earliest, latest])

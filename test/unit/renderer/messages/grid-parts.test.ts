@@ -148,6 +148,11 @@ describe('filtering and highlighting', () => {
     const odd = row(0, 9, { timestampMs: 1_766_282_674_123_456 })
     expect(rowsMatching([odd], '1766282674123456', 'UTC')).toEqual([odd])
   })
+  it('does not read an impossible date as a day of the next month', () => {
+    const inMarch = row(0, 1, { timestampMs: Date.UTC(2026, 2, 2, 12) })
+    const withText = row(0, 2, { value: preview('due 2026-02-30') })
+    expect(rowsMatching([inMarch, withText], '2026-02-30', 'UTC')).toEqual([withText])
+  })
   it('highlights the matches and keeps every character', () => {
     const parts = markParts('a.b A.B aXb', textPattern('a.b') as RegExp)
     expect(parts.filter(part => part.isHit).map(part => part.text)).toEqual(['a.b', 'A.B'])
