@@ -12,8 +12,12 @@ const background = { dark: '#0b0d11', light: '#f2f3f5' }
 /**
  * Makes V8 collect garbage sooner. By default, it lets the heap grow to several times the live data. That would waste over 100 MB in the
  * live view of a topic, which constantly discards DOM nodes.
+ *
+ * `--optimize-for-size` saves about as much, but can freeze the page. With it, V8's background compilers stop at the heap's limit and
+ * wait for the page's thread to collect garbage. They can occupy Chromium's whole thread pool, while on Linux the page's thread waits
+ * for that pool to look up a font. Electron 33 is known to be affected.
  */
-const smallHeapSwitch = '--js-flags=--optimize-for-size'
+const smallHeapSwitch = '--js-flags=--heap-growing-percent=30 --max-semi-space-size=1'
 
 export interface WindowAssets {
   readonly preload: string

@@ -145,6 +145,8 @@ async function startPackaged(): Promise<Packaged> {
     dataFolder,
   ]
   const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] })
+  // A test that times out never reaches `close`.
+  process.once('exit', () => child.kill('SIGKILL'))
   const ended = new Promise(resolve => child.once('exit', resolve))
   const address = await debuggerAddress(child)
   await waitForPage(address)
@@ -160,10 +162,7 @@ async function startPackaged(): Promise<Packaged> {
   }
 }
 
-/**
- * The debugging port opens before the window does. If Playwright connects while the window is being created, it may never get a response
- * or never report the page. Listing the targets does not attach to them, and a page has its title only once its document is loading.
- */
+/** The debugging port opens before the window does. A page has its title only once its document is loading. */
 async function waitForPage(address: string): Promise<void> {
   const listTargets = async (): Promise<unknown> => (await fetch(`http://${new URL(address).host}/json/list`)).json()
   await expect
