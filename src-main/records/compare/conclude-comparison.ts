@@ -77,7 +77,7 @@ function listNotes(
     paired > 0 && paired < first.records && `Order and delay cover the ${plural(paired, 'record')} whose counterpart is certain.`,
     paired === 0 &&
       first.records > 0 &&
-      'Order and delay are unknown, because no record has a certain counterpart. This can happen if links repeat, or if records are missing or compacted.',
+      'Order and delay are unknown, because no record has a certain counterpart. This can happen if records share a link value, are missing, or were compacted.',
     counts.inFlight > 0 && 'A record counts as in flight until later ones have overtaken it, unless the topics are settled.',
     inFlightAgeMs > notableAgeMs &&
       `The oldest listed record that is possibly in flight is ${formatDuration(inFlightAgeMs)} old.`,

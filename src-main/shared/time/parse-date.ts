@@ -107,7 +107,10 @@ const describeAmbiguity = (text: string, one: Day, other: Day): string =>
 /** Days that are missing from their month in some or all years. */
 const doubtfulDay = /^\d{4}-(?:02-(?:29|30|31)|(?:04|06|09|11)-31)/
 
-/** Parses an ISO 8601 timestamp, or returns NaN. Use it instead of `Date.parse` on input, because that reads 30 February as 2 March. */
+/**
+ * Like `Date.parse`, but returns NaN for 30 February instead of reading it as 2 March. The text must be an ISO 8601 timestamp that ends
+ * in `Z` or an offset such as `+02:00`.
+ */
 export function parseIsoMs(isoText: string): number {
   // Detecting a rollover takes a second parse, so it is done only for doubtful days.
   const rollsOver = doubtfulDay.test(isoText) && new Date(isoText.slice(0, 10)).getUTCDate() !== Number(isoText.slice(8, 10))

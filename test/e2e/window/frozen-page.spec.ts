@@ -18,15 +18,18 @@ test.beforeAll(async () => {
 test.afterAll(() => desktop.close())
 
 test('the page keeps responding if its heap fills up while it is loading scripts and fonts', async () => {
+  // A frozen page fails the test by this timeout.
   test.setTimeout(120_000)
   const { page } = desktop
   await expect(brokerRows(page)).toHaveCount(3)
-  await desktop.inMain(serveGeneratedModules, functionsPerRound / modulesPerRound)
+  await desktop.inMain(serveGeneratedModules, Math.ceil(functionsPerRound / modulesPerRound))
+  let fontLookups = 0
   for (let round = 0; round < rounds; round++) {
     await page.requestGC()
     const urls = Array.from({ length: modulesPerRound }, (_, index) => `/generated/${round}-${index}.js`)
-    expect(await page.evaluate(importWhileLookingUpFonts, urls)).toBe(modulesPerRound)
+    fontLookups += await page.evaluate(importWhileLookingUpFonts, urls)
   }
+  expect(fontLookups).toBeGreaterThan(0)
 })
 
 /** Runs in the main process. */
@@ -41,17 +44,19 @@ function serveGeneratedModules({ protocol }: typeof Electron.CrossProcessExports
   })
 }
 
-/** Runs in the page, and returns the number of imported modules. */
+/** Runs in the page, and returns the number of font lookups during the imports. */
 async function importWhileLookingUpFonts(urls: readonly string[]): Promise<number> {
   const context = new OffscreenCanvas(1, 1).getContext('2d') as OffscreenCanvasRenderingContext2D
+  let lookups = 0
   const timer = setInterval(() => {
     for (let count = 0; count < 10; count++) {
       // A new name cannot be resolved from the font cache.
       context.font = `12px missing-${crypto.randomUUID()}`
       context.measureText('a')
+      lookups += 1
     }
   })
-  const modules = await Promise.all(urls.map(url => import(url)))
+  await Promise.all(urls.map(url => import(url)))
   clearInterval(timer)
-  return modules.length
+  return lookups
 }

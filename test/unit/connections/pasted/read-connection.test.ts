@@ -366,8 +366,9 @@ address = "0.0.0.0:8443"
 tls.ca_file = "/etc/kafka/ca.pem"
 
 [sinks.out]
-bootstrap_servers = "broker1:9092"`)
-  expect(found.bootstrap).toEqual(['broker1:9092'])
+bootstrap_servers = "broker1:9092"
+tls.enabled = true`)
+  expect(found).toMatchObject({ bootstrap: ['broker1:9092'], security: { protocol: 'tls' }, problems: [] })
   expect(found.security.caPem).toBeUndefined()
 })
 

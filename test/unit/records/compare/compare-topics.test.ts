@@ -250,7 +250,7 @@ describe('a comparison', () => {
   it('says what can make every counterpart uncertain', async () => {
     const compare = await startClusters()
     const { notes } = await compare(parseLog('1 1'), parseLog('1'))
-    expect(notes.join(' ')).toMatch(/no record has a certain counterpart\. .*links repeat/)
+    expect(notes.join(' ')).toMatch(/no record has a certain counterpart\. .*share a link value/)
   })
 
   it.each<[number[], Partial<Comparison['delay']>, RegExp]>([
