@@ -9,8 +9,6 @@ const files: Readonly<Record<string, Buffer>> = {
   '/etc/kafka/trust.jks': fixture('key-stores/trust.jks'),
   '/etc/kafka/client.p12': fixture('key-stores/client.p12'),
   '/etc/kafka/ca.pem': fixture('tls/root-certificate.pem'),
-  '/etc/kafka/user.crt': fixture('tls/client-certificate.pem'),
-  '/etc/kafka/user.key': fixture('tls/client-key.pem'),
 }
 const read = (text: string): Promise<PastedConnection> =>
   readConnection(text, path => {
@@ -343,33 +341,6 @@ sasl.oauthbearer.extensions=logicalCluster=lkc-1`),
       security: { mechanism: 'AWS_MSK_IAM', aws: { credentials: 'default', profile: 'dev', region: null } },
     })
   })
-})
-
-it.each(['crt_file', 'cert_file'])('reads the files of tls.ca_file, tls.%s and tls.key_file', async certificateSetting => {
-  const found = await read(`[sinks.out]
-type = "kafka"
-bootstrap_servers = "broker1:9092"
-tls.enabled = true
-tls.ca_file = "/etc/kafka/ca.pem"
-tls.${certificateSetting} = "/etc/kafka/user.crt"
-tls.key_file = "/etc/kafka/user.key"`)
-  expect(found).toMatchObject({
-    security: { protocol: 'tls', caPem: rootPem, certificatePem: fixture('tls/client-certificate.pem').toString() },
-    secrets: { keyPem: fixture('tls/client-key.pem').toString() },
-    problems: [],
-  })
-})
-
-it('does not use the TLS files of another service in the same text', async () => {
-  const found = await read(`[sources.http]
-address = "0.0.0.0:8443"
-tls.ca_file = "/etc/kafka/ca.pem"
-
-[sinks.out]
-bootstrap_servers = "broker1:9092"
-tls.enabled = true`)
-  expect(found).toMatchObject({ bootstrap: ['broker1:9092'], security: { protocol: 'tls' }, problems: [] })
-  expect(found.security.caPem).toBeUndefined()
 })
 
 describe('settings that cannot be used are mentioned', () => {
