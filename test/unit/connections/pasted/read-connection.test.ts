@@ -371,6 +371,15 @@ describe('settings that cannot be used are mentioned', () => {
     })
   })
 
+  // A problem would make --command-config exit, and such a path often belongs to another machine.
+  it.each(['tls.ca_file', 'tls.cert_file', 'tls.crt_file', 'tls.key_file'])(
+    '%s only as unknown, even if its file is missing',
+    async name => {
+      const found = await read(`bootstrap.servers=b:1\nsecurity.protocol=SSL\n${name}=/etc/kafka/missing.pem`)
+      expect(found).toMatchObject({ security: { protocol: 'tls' }, problems: [], unknown: [name] })
+    },
+  )
+
   it('never with their password', async () => {
     const secret = 'hunter2'
     const { problems, taken, withoutEffect, unknown } = await read(
