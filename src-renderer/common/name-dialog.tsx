@@ -1,9 +1,7 @@
 import { type ReactNode, useState } from 'react'
 import { savedNameCharsMax } from '../../src-main/contract/limits.ts'
-import { Button } from '../widgets/controls/button.tsx'
-import { Dialog } from '../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../widgets/controls/fields.tsx'
-import { FailureText } from '../widgets/display/states.tsx'
 import { useAction } from '../widgets/use-action.ts'
 import { texts } from './texts.ts'
 
@@ -29,17 +27,15 @@ export function NameDialog({ title, initial, hint, describeReplacement, run, onC
   const replacement = describeReplacement?.(name)
   const submit = useAction(() => run(name).then(onClose))
   return (
-    <Dialog
+    <FormDialog
       title={title}
       isOpen
       onClose={onClose}
-      onSubmit={() => name !== '' && void submit.run()}
-      note={submit.failure !== undefined && <FailureText failure={submit.failure} />}
-      actions={
-        <Button tone="primary" submits disabledReason={name === '' ? words.missing : undefined}>
-          {replacement?.action ?? title}
-        </Button>
-      }
+      action={replacement?.action ?? title}
+      hasCancel={false}
+      disabledReason={name === '' ? words.missing : undefined}
+      failure={submit.failure}
+      onSubmit={() => void submit.run()}
     >
       <TextField
         label={words.name}
@@ -49,6 +45,6 @@ export function NameDialog({ title, initial, hint, describeReplacement, run, onC
         hint={replacement?.hint ?? hint}
       />
       {children}
-    </Dialog>
+    </FormDialog>
   )
 }

@@ -7,7 +7,7 @@ import { bridge } from '../../bridge/bridge.ts'
 import { Headline } from '../../common/monitoring/headline.tsx'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
@@ -104,20 +104,18 @@ function CertificateNameDialog({ onClose, reload }: Pick<SecuredProps, 'reload'>
   })
   const isEmpty = name.trim() === ''
   return (
-    <Dialog
+    <FormDialog
       title={securedTexts.nameTitle}
       isOpen
       onClose={onClose}
-      onSubmit={() => !isEmpty && void add.run()}
-      note={add.failure !== undefined && <FailureText failure={add.failure} />}
-      actions={
-        <Button tone="primary" submits disabled={isEmpty || add.isRunning}>
-          {securedTexts.nameAction}
-        </Button>
-      }
+      action={securedTexts.nameAction}
+      hasCancel={false}
+      disabled={isEmpty || add.isRunning}
+      failure={add.failure}
+      onSubmit={() => void add.run()}
     >
       <TextField label={securedTexts.name} hint={securedTexts.nameHint} value={name} onChange={setName} mono />
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -7,7 +7,7 @@ import { bridge } from '../../bridge/bridge.ts'
 import { Headline } from '../../common/monitoring/headline.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/controls/button.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
@@ -57,17 +57,15 @@ function ChooseUser({ learning, onClose, onStarted, users }: ChooseUserProps) {
     onClose()
   })
   return (
-    <Dialog
+    <FormDialog
       title={learnTexts.title}
       isOpen
       onClose={onClose}
+      action={learnTexts.begin}
+      hasCancel={false}
+      disabled={start.isRunning}
+      failure={start.failure}
       onSubmit={() => void start.run()}
-      note={start.failure !== undefined && <FailureText failure={start.failure} />}
-      actions={
-        <Button tone="primary" submits disabled={start.isRunning}>
-          {learnTexts.begin}
-        </Button>
-      }
     >
       <p className="muted">{learnTexts.hint}</p>
       <Select
@@ -76,7 +74,7 @@ function ChooseUser({ learning, onClose, onStarted, users }: ChooseUserProps) {
         options={names.map(name => ({ value: name, label: name }))}
         onChange={setUser}
       />
-    </Dialog>
+    </FormDialog>
   )
 }
 

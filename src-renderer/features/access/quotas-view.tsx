@@ -5,11 +5,11 @@ import { useCall } from '../../bridge/use-call.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { formatBytes } from '../../../src-main/shared/text/numbers.ts'
 import { Select } from '../../widgets/controls/select.tsx'
-import { EmptyState, FailureText, Loaded } from '../../widgets/display/states.tsx'
+import { EmptyState, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
@@ -136,18 +136,16 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
   const change = diffQuota(draft, quota)
   const save = useAction(() => onSave(change).then(onClose))
   return (
-    <Dialog
+    <FormDialog
       title={quota === undefined ? quotaTexts.add : quotaTexts.changeTitle(quotaTexts.describeEntity(quota.entity))}
       isOpen
       onClose={onClose}
       widthPx={620}
-      onSubmit={() => change.isReady && void save.run()}
-      note={save.failure !== undefined && <FailureText failure={save.failure} />}
-      actions={
-        <Button tone="primary" submits disabled={!change.isReady || save.isRunning}>
-          {texts.save}
-        </Button>
-      }
+      action={texts.save}
+      hasCancel={false}
+      disabled={!change.isReady || save.isRunning}
+      failure={save.failure}
+      onSubmit={() => void save.run()}
     >
       {quota === undefined && <EntityFields draft={draft} onChange={setDraft} />}
       <div className={styles.pair}>
@@ -164,7 +162,7 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
         ))}
       </div>
       <CommandPreview commands={[quotaCommand(change.entity, change.limits, server)]} />
-    </Dialog>
+    </FormDialog>
   )
 }
 

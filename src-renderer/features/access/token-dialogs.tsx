@@ -4,11 +4,9 @@ import { useState, type ReactNode } from 'react'
 import { parseDurationMs } from '../../../src-main/shared/text/amounts.ts'
 import type { TokenView } from '../../../src-main/contract/views/access.ts'
 import { bridge } from '../../bridge/bridge.ts'
-import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
-import { FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import { createTokenCommand, expireTokenCommand, renewTokenCommand } from './commands.ts'
 import { CommandPreview } from './command-preview.tsx'
@@ -111,18 +109,16 @@ function PeriodDialog({ action, children, command, label, onClose, run, title }:
   const periodMs = usesBrokerDefault ? null : (typedMs ?? null)
   const submit = useAction(() => run(periodMs).then(onClose))
   return (
-    <Dialog
+    <FormDialog
       title={title}
       onClose={onClose}
       isOpen
       widthPx={620}
-      onSubmit={() => !isInvalid && void submit.run()}
-      note={submit.failure !== undefined && <FailureText failure={submit.failure} />}
-      actions={
-        <Button tone="primary" submits disabled={isInvalid || submit.isRunning}>
-          {action}
-        </Button>
-      }
+      action={action}
+      hasCancel={false}
+      disabled={isInvalid || submit.isRunning}
+      failure={submit.failure}
+      onSubmit={() => void submit.run()}
     >
       {children}
       <TextField
@@ -133,6 +129,6 @@ function PeriodDialog({ action, children, command, label, onClose, run, title }:
         onChange={setTyped}
       />
       <CommandPreview commands={[command(periodMs)]} />
-    </Dialog>
+    </FormDialog>
   )
 }

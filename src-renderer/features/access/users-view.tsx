@@ -4,9 +4,9 @@ import { bridge } from '../../bridge/bridge.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
-import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
+import { EmptyState } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
@@ -108,17 +108,15 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
   })
   const isComplete = user !== '' && password !== ''
   return (
-    <Dialog
+    <FormDialog
       title={name === null ? words.add : words.changeTitle(name)}
       isOpen
       onClose={onClose}
-      onSubmit={() => isComplete && void save.run()}
-      note={save.failure !== undefined && <FailureText failure={save.failure} />}
-      actions={
-        <Button tone="primary" submits disabled={!isComplete || save.isRunning}>
-          {texts.save}
-        </Button>
-      }
+      action={texts.save}
+      hasCancel={false}
+      disabled={!isComplete || save.isRunning}
+      failure={save.failure}
+      onSubmit={() => void save.run()}
     >
       {name === null && <TextField label={words.name} value={typedName} onChange={setTypedName} mono />}
       <TextField
@@ -130,6 +128,6 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
         onChange={setPassword}
       />
       <CommandPreview commands={passwordCommands(user, cluster.server)} />
-    </Dialog>
+    </FormDialog>
   )
 }

@@ -9,6 +9,8 @@ interface FormDialogProps extends Omit<DialogProps, 'actions' | 'onSubmit'> {
   /** The label of the submit button. */
   readonly action: ReactNode
   readonly tone?: 'primary' | 'danger'
+  /** Whether Cancel is shown beside the submit button. Default: true. */
+  readonly hasCancel?: boolean
   /** Called for the submit button and for Enter in a field, but never while the button is disabled. */
   readonly onSubmit: () => void
   /** Disables the submit button. */
@@ -19,9 +21,19 @@ interface FormDialogProps extends Omit<DialogProps, 'actions' | 'onSubmit'> {
   readonly failure?: Failure | undefined
 }
 
-/** A dialog that contains a form, with Cancel and a submit button. */
+/** A dialog that contains a form, with a submit button. */
 export function FormDialog(props: FormDialogProps) {
-  const { action, tone = 'primary', onSubmit, disabled = false, disabledReason, failure, note, ...dialog } = props
+  const {
+    action,
+    tone = 'primary',
+    hasCancel = true,
+    onSubmit,
+    disabled = false,
+    disabledReason,
+    failure,
+    note,
+    ...dialog
+  } = props
   const submit = () => {
     if (!disabled && disabledReason === undefined) onSubmit()
   }
@@ -32,7 +44,7 @@ export function FormDialog(props: FormDialogProps) {
       note={failure === undefined ? note : <FailureText failure={failure} />}
       actions={
         <>
-          <Button onClick={dialog.onClose}>{texts.cancel}</Button>
+          {hasCancel && <Button onClick={dialog.onClose}>{texts.cancel}</Button>}
           <Button tone={tone} submits disabled={disabled} disabledReason={disabledReason}>
             {action}
           </Button>

@@ -2,12 +2,10 @@
 // new one and removes the old one.
 import { useState } from 'react'
 import type { AccessRuleView, AccessView } from '../../../../src-main/contract/views/access.ts'
-import { Button } from '../../../widgets/controls/button.tsx'
 import { TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
-import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { showToast } from '../../../widgets/dialogs/toasts.ts'
-import { FailureText } from '../../../widgets/display/states.tsx'
 import { useAction } from '../../../widgets/use-action.ts'
 import styles from '../access.module.css'
 import { aclKey, findAclWarnings, formatAclCommands } from './acl-format.ts'
@@ -51,18 +49,16 @@ export function AclDialog({ acl, cluster, onClose, operations }: AclDialogProps)
     onClose()
   })
   return (
-    <Dialog
+    <FormDialog
       title={acl === undefined ? aclTexts.add : aclTexts.changeTitle}
       isOpen
       onClose={onClose}
       widthPx={620}
-      onSubmit={() => isComplete && void save.run()}
-      note={save.failure !== undefined && <FailureText failure={save.failure} />}
-      actions={
-        <Button tone="primary" submits disabled={!isComplete || save.isRunning}>
-          {texts.save}
-        </Button>
-      }
+      action={texts.save}
+      hasCancel={false}
+      disabled={!isComplete || save.isRunning}
+      failure={save.failure}
+      onSubmit={() => void save.run()}
     >
       <AclFields
         operations={operations}
@@ -75,7 +71,7 @@ export function AclDialog({ acl, cluster, onClose, operations }: AclDialogProps)
           ...(acl === undefined ? [] : [formatAclCommands([acl], cluster.server, '--remove')]),
         ]}
       />
-    </Dialog>
+    </FormDialog>
   )
 }
 

@@ -6,6 +6,7 @@ import { MaskReportView } from '../../../common/masking/kept-fields.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
+import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { FailureText, Skeleton } from '../../../widgets/display/states.tsx'
 import { useDebounced } from '../../../widgets/use-debounced.ts'
 import { buildCopyRequest, type CopyOrigin, initialCopyForm, type CopyForm } from './copy-form.ts'
@@ -62,17 +63,15 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const fieldProps = { form, onChange: (change: Partial<typeof form>) => setForm({ ...form, ...change }) }
   if (run !== undefined) return <RunningCopy run={run} onShowRun={setRunId} onClose={onClose} />
   return (
-    <Dialog
+    <FormDialog
       title={copyTexts.title(topic)}
       isOpen
       onClose={onClose}
       widthPx={940}
+      action={copyTexts.start(exactRecordCount, createsTopic)}
+      hasCancel={false}
+      disabledReason={disabledReason}
       onSubmit={start}
-      actions={
-        <Button key="copy" tone="primary" submits disabledReason={disabledReason}>
-          {copyTexts.start(exactRecordCount, createsTopic)}
-        </Button>
-      }
     >
       <CopiedRecords origin={origin} {...fieldProps} />
       <CopyTargetFields writableConnections={writableConnections} {...fieldProps} />
@@ -85,7 +84,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
       <CopyMasking sample={{ connection, topic }} {...fieldProps} />
       {request !== null && <CopyPreviewView preview={preview} form={form} />}
       {formProblem !== undefined && hasTarget && <p className="bad">{formProblem}</p>}
-    </Dialog>
+    </FormDialog>
   )
 }
 
