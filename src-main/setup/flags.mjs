@@ -3,8 +3,39 @@
 //
 // Example of a flag: `connection: { letter: 'c', value: 'NAME', help: '…' }` is shown as `-c, --connection NAME`.
 
-/** Lists the flags under their own heading in the help. */
-const inGroup = (group, flags) => Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }]))
+/**
+ * @typedef {object} Flag
+ * @property {string | undefined} [value] The placeholder for its value in the help. A flag without one is boolean.
+ * @property {string | undefined} [letter] The short form, as in `-c`.
+ * @property {string} help
+ * @property {string | undefined} [group] The heading under which the help lists it.
+ */
+
+/** @typedef {Readonly<Record<string, Flag>>} Flags By name, without the dashes. */
+
+/**
+ * @typedef {object} CommandDescription
+ * @property {string} usage
+ * @property {string} summary
+ * @property {readonly string[]} examples Command lines without the name of the program.
+ * @property {Readonly<Record<string, string>> | undefined} [actions]
+ * @property {Flags} flags
+ * @property {Flags} [unused] Accepted, so that a script can pass the same flags to `serve` and to this command.
+ */
+
+/** @typedef {readonly [name: string, description: string]} HelpRow */
+/** @typedef {readonly [title: string, body: string | readonly HelpRow[]]} HelpSection */
+
+/**
+ * Lists the flags under their own heading in the help.
+ * @template {string} Name
+ * @param {string} group
+ * @param {Record<Name, Flag>} flags
+ */
+function inGroup(group, flags) {
+  const entries = Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }])
+  return /** @type {Record<Name, Flag>} */ (Object.fromEntries(entries))
+}
 
 const clusterFlags = {
   brokers: { value: 'N', help: 'number of brokers, 1 to 9 (default: 3)' },
@@ -17,6 +48,7 @@ const clusterFlags = {
 }
 const dataFlag = { value: 'DIR', help: 'where the cluster, the connections and the settings are stored' }
 const openFlag = { value: 'TARGET', help: 'show another cluster (HOST:PORT) or a log directory, and start no brokers' }
+const firstConnectionFlag = { value: 'ID', help: 'show this saved connection first' }
 
 const serverFlags = {
   ephemeral: { help: 'use a temporary directory, and stop when the parent process exits' },
@@ -46,6 +78,7 @@ const nodeFlags = {
   override: { value: 'name=value', help: 'set one of its properties; can be repeated' },
 }
 
+/** @satisfies {Record<string, CommandDescription>} */
 export const ownCommands = {
   serve: {
     usage: 'serve',
@@ -151,7 +184,10 @@ export const ownCommands = {
   },
 }
 
-/** The desktop app, when it is started without a command. */
+/**
+ * The desktop app, when it is started without a command.
+ * @type {CommandDescription}
+ */
 export const windowCommand = {
   usage: '[open] [DIR | HOST:PORT]',
   summary: 'open the window on the local cluster, a directory or a cluster',
@@ -161,7 +197,7 @@ export const windowCommand = {
     registry: { help: 'start a schema registry, which the window does anyway' },
     data: dataFlag,
     open: openFlag,
-    connection: { value: 'ID', help: 'show this saved connection first' },
+    connection: firstConnectionFlag,
   },
 }
 
@@ -179,7 +215,7 @@ export const startCommand = {
   usage: '--',
   examples: ['-- --brokers 1', '-- --browser'],
   summary: `open the window on a running cluster. No window opens with ${formatFlagList(serverOnlyFlags)}`,
-  flags: { ...startScriptFlags, ...ownCommands.serve.flags, connection: windowCommand.flags.connection },
+  flags: { ...startScriptFlags, ...ownCommands.serve.flags, connection: firstConnectionFlag },
 }
 
 const defaultColumns = 100
@@ -189,8 +225,12 @@ const gapWidth = 2
 const nameWidthMax = 34
 const descriptionWidthMin = 30
 
-/** Each section is a title with a text, or with rows of a name and its description. Empty sections are left out. */
+/**
+ * Each section is a title with a text, or with rows of a name and its description. Empty sections are left out.
+ * @param {readonly HelpSection[]} sections
+ */
 export function formatSections(sections, columns = defaultColumns) {
+  /** @param {HelpSection} section */
   const format = ([title, body]) => `${title}:\n${typeof body === 'string' ? indent(body, columns) : formatRows(body, columns)}`
   return sections
     .filter(([, body]) => body.length > 0)
@@ -198,15 +238,23 @@ export function formatSections(sections, columns = defaultColumns) {
     .join('\n')
 }
 
+/**
+ * @param {string} name
+ * @param {Flag} flag
+ */
 function formatFlagName(name, { letter, value }) {
   const shortName = letter === undefined ? '' : `-${letter}, `
   const placeholder = value === undefined ? '' : ` ${value}`
   return `${shortName}--${name}${placeholder}`
 }
 
+/** @type {(flags: Flags) => HelpRow[]} */
 export const flagRows = flags => Object.entries(flags).map(([name, flag]) => [formatFlagName(name, flag), flag.help])
 
-/** The help of every command: its purpose, its examples, and its flags by group. */
+/**
+ * The help of every command: its purpose, its examples, and its flags by group.
+ * @param {CommandDescription} command
+ */
 export function commandHelp(
   { usage, summary, examples, actions = {}, flags, unused = {} },
   program = 'brokerbench',
@@ -216,6 +264,7 @@ export function commandHelp(
   const bundleFlags = formatFlagList(Object.keys(unused).filter(name => name !== 'open'))
   // The options go before a ` -- ` if the usage has one, and otherwise at its end.
   const usageWithOptions = usage.replace(/(?= -- )|$/, ' [OPTION]…')
+  /** @type {HelpSection[]} */
   const sections = [
     // The examples are rows without a description, so that they are not wrapped and can be pasted into a shell.
     ['examples', examples.map(example => [`${program} ${example}`, ''])],
@@ -224,22 +273,35 @@ export function commandHelp(
     ...listFlagSections(flags),
     ['options of serve that apply only to a bundle, since otherwise no cluster starts', bundleFlags],
   ]
-  const sentence = `${summary[0].toUpperCase()}${summary.slice(1)}${summary.endsWith('.') ? '' : '.'}`
+  const sentence = `${summary.charAt(0).toUpperCase()}${summary.slice(1)}${summary.endsWith('.') ? '' : '.'}`
   return `${wrap(sentence, columns).join('\n')}\n\n${formatSections(sections, columns)}`
 }
 
-/** Returns one section for each group of flags. Flags without a group come first, under the title "options". */
+/**
+ * Returns one section for each group of flags. Flags without a group come first, under the title "options".
+ * @param {Flags} flags
+ * @returns {HelpSection[]}
+ */
 function listFlagSections(flags) {
   const groups = new Set(Object.values(flags).flatMap(flag => flag.group ?? []))
+  /** @param {string | undefined} group */
   const listRows = group => flagRows(Object.fromEntries(Object.entries(flags).filter(([, flag]) => flag.group === group)))
-  return [['options', listRows(undefined)], ...[...groups].map(group => [group, listRows(group)])]
+  /** @type {HelpSection[]} */
+  const groupSections = [...groups].map(group => [group, listRows(group)])
+  return [['options', listRows(undefined)], ...groupSections]
 }
 
+/** @type {(text: string, columns: number) => string} */
 const indent = (text, columns) => `  ${wrap(text, columns - indentWidth).join('\n  ')}\n`
 
-/** Descriptions are aligned to the right of the names. After a long name, the description starts on the next line. */
+/**
+ * Descriptions are aligned to the right of the names. After a long name, the description starts on the next line.
+ * @param {readonly HelpRow[]} rows
+ * @param {number} columns
+ */
 function formatRows(rows, columns) {
   const nameWidth = Math.min(nameWidthMax, Math.max(...rows.map(([name]) => name.length)) + gapWidth)
+  /** @param {string} line */
   const align = line => `${' '.repeat(nameWidth)}${line}`
   const lines = rows.flatMap(([name, text]) => {
     const textLines = text === '' ? [] : wrap(text, Math.max(descriptionWidthMin, columns - nameWidth - indentWidth))
@@ -250,16 +312,23 @@ function formatRows(rows, columns) {
   return lines.map(line => `${`  ${line}`.trimEnd()}\n`).join('')
 }
 
+/**
+ * @param {string} text
+ * @param {number} width
+ */
 function wrap(text, width) {
+  /** @type {string[]} */
   const lines = []
   for (const word of text.split(' ')) {
-    const fitsOnLastLine = lines.length > 0 && lines.at(-1).length + word.length < width
+    const lastLine = lines.at(-1)
+    const fitsOnLastLine = lastLine !== undefined && lastLine.length + word.length < width
     if (fitsOnLastLine) lines[lines.length - 1] += ` ${word}`
     else lines.push(word)
   }
   return lines
 }
 
+/** @param {readonly string[]} names */
 function formatFlagList(names) {
   return names.map(name => `--${name}`).join(', ')
 }

@@ -3,11 +3,11 @@
 import { linkSyntax, parseLink, type ScenarioLink } from '../../chaos/scenarios/link-field.ts'
 import { guarantees } from '../../chaos/scenarios/scenario.ts'
 import { UsageFailure } from '../shell/failure.ts'
-import { invalidFlagValue, type ParsedFlags } from './parsed-flags.ts'
+import { type FlagsOf, invalidFlagValue } from './parsed-flags.ts'
 
 type OptionalTexts<Name extends string> = Record<Name, string | undefined>
 
-export function parseApplicationOptions(flags: ParsedFlags) {
+export function parseApplicationOptions(flags: FlagsOf<'scenario'>) {
   return {
     guarantee: parseGuarantee(flags),
     link: parseLinkOption(flags),
@@ -17,7 +17,7 @@ export function parseApplicationOptions(flags: ParsedFlags) {
   }
 }
 
-function parseGuarantee(flags: ParsedFlags): (typeof guarantees)[number] | undefined {
+function parseGuarantee(flags: FlagsOf<'scenario'>): (typeof guarantees)[number] | undefined {
   const text = flags.lastValue('guarantee')
   if (text === undefined) return undefined
   const guarantee = guarantees.find(it => it === text)
@@ -26,7 +26,7 @@ function parseGuarantee(flags: ParsedFlags): (typeof guarantees)[number] | undef
 }
 
 /** `--link` names the field by which an output record is matched with its input record, such as `value.id=value.orderId`. */
-function parseLinkOption(flags: ParsedFlags): ScenarioLink | undefined {
+function parseLinkOption(flags: FlagsOf<'scenario'>): ScenarioLink | undefined {
   const text = flags.lastValue('link')
   if (text === undefined) return undefined
   const link = parseLink(text)
@@ -38,7 +38,7 @@ function parseLinkOption(flags: ParsedFlags): ScenarioLink | undefined {
 const applicationTopicName = /^(?!_|\.{1,2}$)[\w.-]{1,249}$/
 
 /** Returns the application's input topic, output topic and consumer group. */
-function parseNames(flags: ParsedFlags): OptionalTexts<'input' | 'output' | 'group'> {
+function parseNames(flags: FlagsOf<'scenario'>): OptionalTexts<'input' | 'output' | 'group'> {
   const names = { input: flags.lastValue('input'), output: flags.lastValue('output'), group: flags.lastValue('group') }
   for (const option of ['input', 'output'] as const) {
     const topic = names[option]
@@ -51,7 +51,7 @@ function parseNames(flags: ParsedFlags): OptionalTexts<'input' | 'output' | 'gro
   return names
 }
 
-function parseInputRecordOptions(flags: ParsedFlags): OptionalTexts<'recordsFile' | 'subject' | 'registryUrl'> {
+function parseInputRecordOptions(flags: FlagsOf<'scenario'>): OptionalTexts<'recordsFile' | 'subject' | 'registryUrl'> {
   const recordsFile = flags.lastValue('records')
   const subject = flags.lastValue('schema')
   const registryUrl = flags.lastValue('registry')

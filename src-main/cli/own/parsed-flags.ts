@@ -1,27 +1,33 @@
 // Parses a command line against a command's table of flags in `flags.mjs`, and returns the values by flag name, without the dashes.
 // Unlike in Kafka's tools, any flag may be repeated: for `--port 1 --port 2`, `allValues('port')` has both values, and `lastValue('port')`
 // is "2". Mistakes are thrown as UsageFailure.
-import type { CommandDescription } from '../../setup/flags.mjs'
+import type { CommandDescription, ownCommands } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
 import { withAlias, flag, parseArguments, repeatableOption } from '../shell/options.ts'
 import { parseWholeNumber } from '../../shared/text/typed-number.ts'
 
-export interface ParsedFlags {
+type FlagName<Command extends CommandDescription> = keyof Command['flags'] & string
+
+/** The parsed flags of one of `ownCommands`, such as `FlagsOf<'serve'>`. */
+export type FlagsOf<Command extends keyof typeof ownCommands> = ParsedFlags<FlagName<(typeof ownCommands)[Command]>>
+
+/** Only declared names can be read, because a misspelled one would look like a flag that was not given. */
+interface ParsedFlags<Name extends string> {
   readonly positionals: readonly string[]
-  readonly has: (name: string) => boolean
+  readonly has: (name: Name) => boolean
   /** Returns every value of a flag, in order. */
-  readonly allValues: (name: string) => readonly string[]
+  readonly allValues: (name: Name) => readonly string[]
   /** Returns the last value of a flag, and throws if it is empty. */
-  readonly lastValue: (name: string) => string | undefined
+  readonly lastValue: (name: Name) => string | undefined
   /** Returns the last value of a flag, and throws unless it is a whole number from `min` to `max`. */
-  readonly integer: (name: string, min: number, max: number) => number | undefined
+  readonly integer: (name: Name, min: number, max: number) => number | undefined
 }
 
-export function parseProgramFlags(
+export function parseProgramFlags<Command extends CommandDescription>(
   args: readonly string[],
-  command: CommandDescription,
+  command: Command,
   { positionalsMax = 0 } = {},
-): ParsedFlags {
+): ParsedFlags<FlagName<Command>> {
   // `unused` has flags that are accepted but usually have no effect. A flag without a `value` placeholder is a switch.
   const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
     const option = value === undefined ? flag(help) : repeatableOption(value, help)

@@ -9,20 +9,22 @@ import { parseListenerOptions } from '../../local-cluster/security/listener-opti
 import { ownCommands, type CommandDescription } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
 import { parseApplicationOptions } from './application-options.ts'
-import { invalidFlagValue, type ParsedFlags, parseProgramFlags } from './parsed-flags.ts'
+import { type FlagsOf, invalidFlagValue, parseProgramFlags } from './parsed-flags.ts'
 
 const portMax = 65_535
 const brokersMax = 9
 
 /** The flags that configure the secured listener of a test cluster. */
-const listenerFlags = ['secure-protocol', 'secure-mechanism']
+const listenerFlags = ['secure-protocol', 'secure-mechanism'] as const
+const testClusterFlags = ['topic', 'topic-config', 'from', ...listenerFlags] as const
 
 export function parseServeOptions(args: readonly string[], command: CommandDescription = ownCommands.serve): ServeOptions {
-  const flags = parseProgramFlags(args, command)
+  // `open` declares only some of the flags of `serve`. It rejects the others, so they read as not given.
+  const flags: FlagsOf<'serve'> = parseProgramFlags(args, command)
   if (flags.has('ephemeral') && flags.has('data'))
     throw new UsageFailure('--ephemeral and --data cannot be combined: an ephemeral cluster deletes its files')
   // A test cluster is a new, temporary cluster. Only such a cluster can be set up with these flags.
-  const testClusterFlag = ['topic', 'topic-config', 'from', ...listenerFlags].find(flags.has)
+  const testClusterFlag = testClusterFlags.find(flags.has)
   const startsTestCluster = flags.has('ephemeral') && !flags.has('open')
   if (testClusterFlag !== undefined && !startsTestCluster)
     throw new UsageFailure(`--${testClusterFlag} needs a test cluster: add --ephemeral, without --open`)
@@ -54,7 +56,7 @@ function parseOverrides(pairs: readonly string[]): Readonly<Record<string, strin
 }
 
 /** Returns undefined if no flag requests a secured listener. */
-function parseSecurity(flags: ParsedFlags): ServeOptions['security'] {
+function parseSecurity(flags: FlagsOf<'serve'>): ServeOptions['security'] {
   const names = flags.allValues('secure-name')
   const invalidName = names.find(name => !isHostName(name))
   if (invalidName !== undefined) throw invalidFlagValue('secure-name', 'be a host name or an address', invalidName)
@@ -95,7 +97,9 @@ export type ProxyCommandOptions = ReturnType<typeof parseProxyOptions>
 
 export function parseProxyOptions(args: readonly string[]) {
   const flags = parseProgramFlags(args, ownCommands.proxy)
-  const [to, connection, configFile] = ['to', 'connection', 'command-config'].map(flags.lastValue)
+  const to = flags.lastValue('to')
+  const connection = flags.lastValue('connection')
+  const configFile = flags.lastValue('command-config')
   if ((to ?? connection ?? configFile) === undefined)
     throw new UsageFailure('proxy needs --to HOST:PORT, or -c with a saved connection')
   // Otherwise the credentials of one cluster would be sent to another.
@@ -135,7 +139,7 @@ export const parseBrokerOptions = (args: readonly string[]) =>
   parseNodeOptions('broker', parseProgramFlags(args, ownCommands.broker))
 
 /** The options that `broker` and `format` share. */
-function parseNodeOptions(command: string, flags: ParsedFlags) {
+function parseNodeOptions(command: string, flags: FlagsOf<'broker'>) {
   const configFile = flags.lastValue('config')
   if (configFile === undefined) throw new UsageFailure(`${command} needs --config FILE`)
   return { configFile, overrides: parseOverrides(flags.allValues('override')) }
