@@ -43,6 +43,8 @@ export const testFolders = [
     needs: ['librdkafka'],
     cores: 0.4,
   },
+  // Unlike the other integration tests, these never wait, so they need a whole core.
+  { name: 'virtual-time', folder: 'integration/simulated', tier: 'extended', timeoutMs: 5 * minuteMs },
   { name: 'components', folder: 'components', tier: 'extended', timeoutMs: minuteMs },
   { name: 'package', folder: 'package', tier: 'extended', timeoutMs: 5 * minuteMs },
   { name: 'python', folder: 'python', tier: 'extended', timeoutMs: 10 * minuteMs, needs: ['python-tools'] },
