@@ -122,8 +122,11 @@ async function* withWorker<Item>(
   } catch (error) {
     throw clusterReplaced.aborted ? cancelled(clusterReplaced) : error
   } finally {
+    const mayFinish = !clusterReplaced.aborted && !runsUserJavaScript(input)
+    const hasFinished = mayFinish && (await link.waitUntilIdle(finishTimeoutMs))
+    // A cancelled job writes until it has finished, so the listener must outlast that wait.
     clusterReplaced.removeEventListener('abort', kill)
-    const isReusable = !clusterReplaced.aborted && !runsUserJavaScript(input) && (await link.waitUntilIdle(finishTimeoutMs))
+    const isReusable = hasFinished && !clusterReplaced.aborted
     link.closePort(portName)
     link.detach()
     cacheLease?.release()

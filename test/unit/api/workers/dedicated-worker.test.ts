@@ -11,10 +11,17 @@ import { type FakeWorker, fakeWorkers, source } from './fake-worker.ts'
 function newStore() {
   const { started, start } = fakeWorkers()
   const store = createWorkerStore('entry.js', start, nodeTimers)
+  const replacement = new AbortController()
   return {
     store,
     started,
-    own: createDedicatedWorkers({ workers: store, crashingValues: createCrashingValues(tmpdir()), sourceOf: () => source }),
+    replaceCluster: () => replacement.abort(),
+    own: createDedicatedWorkers({
+      workers: store,
+      crashingValues: createCrashingValues(tmpdir()),
+      sourceOf: () => source,
+      untilReplaced: () => replacement.signal,
+    }),
   }
 }
 
@@ -100,6 +107,25 @@ describe('a dedicated worker', () => {
     store.started[0]?.reply(end)
     await expect(running).rejects.toThrow('cancelled')
     expect(store.started[0]?.isEnded).toBe(false)
+  })
+
+  it.each([
+    ['is running', false],
+    ['was cancelled, and is still sending its last batches', true],
+  ])('is killed and not reused if the cluster is replaced while its job %s', async (_, isCancelled) => {
+    const store = newStore()
+    const abort = new AbortController()
+    const running = run(store, textScan, () => undefined, { abort, writes: true })
+    if (isCancelled) abort.abort()
+    await nextTurn()
+    const worker = store.started[0] as FakeWorker
+    expect(worker.isEnded).toBe(false)
+    store.replaceCluster()
+    expect(worker.isEnded).toBe(true)
+    // The job's last message may already be on its way.
+    worker.reply(end)
+    await expect(running).rejects.toThrow('cancelled')
+    expect(store.store.take()).not.toBe(worker)
   })
 
   it('is not retried if it crashes while writing', async () => {
