@@ -10,6 +10,7 @@ export const startWorkerHere: StartWorker = () => {
   const toWorker = new Set<(message: unknown) => void>()
   const fromWorker = new Set<(message: unknown) => void>()
   const ports = new Set<string>()
+  const connections = new Set<string>()
   let isEnded = false
   const deliver = (to: ReadonlySet<(message: unknown) => void>, message: unknown) => {
     const copy = structuredClone(message)
@@ -17,10 +18,15 @@ export const startWorkerHere: StartWorker = () => {
       if (!isEnded) for (const listener of to) listener(copy)
     })
   }
+  const deliverAtOnce = (message: ToWorker) => {
+    for (const listener of toWorker) listener(message)
+  }
   serveWorker({ post: message => deliver(fromWorker, message), onMessage: listener => toWorker.add(listener) })
   return {
-    post(message) {
-      if ((message as ToWorker).kind === 'port') ports.add((message as Extract<ToWorker, { kind: 'port' }>).port)
+    post(raw) {
+      const message = raw as ToWorker
+      if (message.kind === 'port') ports.add(message.port)
+      if (message.kind === 'source') connections.add(message.connection)
       deliver(toWorker, message)
     },
     onMessage(listener) {
@@ -29,7 +35,9 @@ export const startWorkerHere: StartWorker = () => {
     },
     onGone: () => () => undefined,
     end() {
-      for (const port of ports) for (const listener of toWorker) listener({ kind: 'closed', port } satisfies ToWorker)
+      for (const port of ports) deliverAtOnce({ kind: 'closed', port })
+      // A killed process writes nothing more, but a cancelled producer retries its last batches. Without a connection, it is read-only.
+      for (const connection of connections) deliverAtOnce({ kind: 'source', connection, source: null })
       isEnded = true
       return Promise.resolve()
     },
