@@ -4,9 +4,10 @@ import type { PastedConnection } from '../../contract/views/pasted.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
 import { readConnection } from '../../connections/pasted/read-connection.ts'
 import { isSecurityName } from '../../connections/pasted/ignored-settings.ts'
+import { badInput } from '../../base/failures.ts'
 import { oncePer } from '../../base/once.ts'
 import type { ConnectionChoice } from './connect.ts'
-import { CommandFailure } from '../shell/failure.ts'
+import { CommandFailure, FileFailure } from '../shell/failure.ts'
 import type { CommandIo } from '../shell/io.ts'
 
 interface PropertiesSource {
@@ -29,7 +30,7 @@ export async function parseClientProperties(
   if (text.trim() === '') return undefined
   const chosenCluster = undefined
   const isCommandConfig = true
-  const parsed = await readConnection(`${text}\n`, async path => io.readFile(path), chosenCluster, isCommandConfig)
+  const parsed = await readConnection(`${text}\n`, async path => readReferencedFile(path, io), chosenCluster, isCommandConfig)
   const [problem] = parsed.problems
   if (problem !== undefined) throw new CommandFailure(`${origin}: ${problem}`)
   // Kafka's tools accept a file without any Kafka settings, so this is only a warning. `taken` are the properties that were used.
@@ -38,6 +39,15 @@ export async function parseClientProperties(
   const unsupportedWarnings = parsed.unknown.filter(isSecurityName).map(name => `${name} is not supported, and was ignored.`)
   for (const warning of [...(parsed.warnings ?? []), ...unsupportedWarnings]) warn(`${origin}: ${warning}`)
   return parsed
+}
+
+/** Reads a file such as a trust store. The parser would take a command's own kind of failure for an internal error. */
+function readReferencedFile(path: string, io: CommandIo): Uint8Array {
+  try {
+    return io.readFile(path)
+  } catch (error) {
+    throw error instanceof FileFailure ? badInput(error.reason) : error
+  }
 }
 
 /** The properties files that a command has read, by path. `oncePer` creates one map for each command's `io`. */

@@ -38,6 +38,16 @@ export class CommandFailure extends Error {
 /** The command could not connect to the cluster. */
 export class ConnectFailure extends CommandFailure {}
 
+/** A file that the user has named could not be read. */
+export class FileFailure extends CommandFailure {
+  readonly reason: string
+
+  constructor(path: string, reason: string) {
+    super(`cannot read ${path}: ${reason}`)
+    this.reason = reason
+  }
+}
+
 /** A mistake on the command line. The error also mentions `--help`. */
 export class UsageFailure extends CommandFailure {
   override readonly name = 'UsageFailure'

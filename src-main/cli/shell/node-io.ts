@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { listCommandSwitches, findOwnAppImage, versionOf } from '../../base/process/installation.ts'
-import { CommandFailure } from './failure.ts'
+import { CommandFailure, FileFailure } from './failure.ts'
 import { type CommandIo, OutputClosed } from './io.ts'
 import { writeFailure } from '../../base/files/file-errors.ts'
 
@@ -99,6 +99,6 @@ export function readNamedFile(path: string): Uint8Array {
     return readFileSync(path)
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException
-    throw new CommandFailure(`cannot read ${path}: ${fileProblems[code] ?? message}`)
+    throw new FileFailure(path, fileProblems[code] ?? message)
   }
 }

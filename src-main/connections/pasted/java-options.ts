@@ -99,7 +99,11 @@ export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
 }
 
 /** Applies the section KafkaClient that was pasted, or else that of the JAAS file. Problems are added to the draft. */
-export async function readJaasFile(draft: RecognizedSettings, readFile: (path: string) => Promise<Uint8Array>): Promise<void> {
+export async function readJaasFile(
+  draft: RecognizedSettings,
+  readFile: (path: string) => Promise<Uint8Array>,
+  unreadableHint: string,
+): Promise<void> {
   const { jaasFile, jaasSection: pastedSection, hasLoginModule, problems } = draft
   // As in Kafka, a login module from `sasl.jaas.config` takes precedence.
   if (hasLoginModule === true) return
@@ -114,7 +118,7 @@ export async function readJaasFile(draft: RecognizedSettings, readFile: (path: s
     problems.push(
       error instanceof JaasError
         ? `${subject} is invalid: ${error.message}.`
-        : `${subject} cannot be read: ${toFailure(error).message}. Paste its section KafkaClient too.`,
+        : `${subject} cannot be read: ${toFailure(error).message}. ${unreadableHint}`,
     )
   }
 }

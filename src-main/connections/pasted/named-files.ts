@@ -10,10 +10,10 @@ export type ReadFile = (path: string) => Promise<Uint8Array>
 
 /**
  * Reads the key stores and PEM files that the settings refer to, and stores their certificates and keys in the draft. For a file
- * that cannot be read, adds a problem to the draft. Returns the passwords of the unreadable files, which the user needs when
+ * that cannot be read, adds a problem that ends with `hint`. Returns the passwords of the unreadable files, which the user needs when
  * choosing them by hand.
  */
-export async function readNamedFiles(draft: RecognizedSettings, readFile: ReadFile): Promise<readonly string[]> {
+export async function readNamedFiles(draft: RecognizedSettings, readFile: ReadFile, hint: string): Promise<readonly string[]> {
   const unreadFilePasswords: string[] = []
   for (const { file, storeContents } of listFiles(draft)) {
     const { path, password = null, keyPassword = null } = file
@@ -22,9 +22,7 @@ export async function readNamedFiles(draft: RecognizedSettings, readFile: ReadFi
       storeContents(await readKeyStore(await readFile(path), password, keyPassword), draft)
     } catch (error) {
       unreadFilePasswords.push(...[password, keyPassword].filter(it => it !== null))
-      draft.problems.push(
-        `The file ${path} cannot be read: ${toFailure(error).message}. Choose it with “Read a key store or PEM file”.`,
-      )
+      draft.problems.push(`The file ${path} cannot be read: ${toFailure(error).message}. ${hint}`)
     }
   }
   return [...new Set(unreadFilePasswords.filter(it => it !== ''))]

@@ -33,6 +33,11 @@ const listedItemsMax = 1_000
 /** Bounds the work, since each cluster is compared with every other. */
 const addressesMax = 200
 
+const unreadableFileHints = {
+  app: { jaas: 'Paste its section KafkaClient too.', keyStore: 'Choose it with “Read a key store or PEM file”.' },
+  command: { jaas: 'Check its path, or set sasl.jaas.config.', keyStore: 'Check its path, and its password if it has one.' },
+}
+
 /**
  * Converts client settings in any common format into a connection. Referenced files are read with `readFile`. If the text describes
  * several clusters, only one is used: `chosenCluster`, or else a default one.
@@ -68,7 +73,8 @@ export async function readConnection(
   const scope = selectInScope(cluster.settings, followsJavaRules)
   const sources = applySettings(scope.settings, draft, followsJavaRules).slice(0, listedItemsMax)
   applyHostAndPort(draft)
-  await readJaasFile(draft, readFile)
+  const fileHints = isCommandConfig ? unreadableFileHints.command : unreadableFileHints.app
+  await readJaasFile(draft, readFile, fileHints.jaas)
   await resolveOauth(draft)
 
   // 4. Report what was left out. The report must not show a name that may be a secret. For example, `hunter2` on the line after
@@ -78,7 +84,7 @@ export async function readConnection(
   reportUnusedLogin(draft, { text, parsedSettings, possibleSecrets, unused: scope.unused })
 
   // 5. Complete what depends on files or on several settings.
-  const storePasswords = await readNamedFiles(draft, readFile)
+  const storePasswords = await readNamedFiles(draft, readFile, fileHints.keyStore)
   const kerberos = resolveKerberos(draft)
   checkTlsHints(draft, scope.tlsHints)
   inferProtocol(draft)

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import { settingsOf } from '../../../src-main/cli/connection/client-settings.ts'
 import type { ConnectionChoice } from '../../../src-main/cli/connection/connect.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
+import { readNamedFile } from '../../../src-main/cli/shell/node-io.ts'
 
 const profile = { id: 'a', name: 'Staging', bootstrap: ['a:1', 'b:2'], readOnly: true, colour: null }
 const files: Readonly<Record<string, string>> = {
@@ -48,6 +49,16 @@ const settings = (choice: Partial<ConnectionChoice>, options?: string, readFile 
     },
     { ...io, readFile, environment: name => (name === 'KAFKA_OPTS' ? options : undefined) },
   )
+
+it.each(['ssl.ca.location', 'ssl.truststore.location', 'ssl.keystore.location', 'java.security.auth.login.config'])(
+  'says why the file of %s cannot be read, and what to do on the command line',
+  async name => {
+    const properties = { 'security.protocol': 'SASL_SSL', [name]: '/no/such/file' }
+    await expect(settings({ bootstrap: 'a:1', properties }, undefined, readNamedFile)).rejects.toThrow(
+      '/no/such/file cannot be read: there is no such file. Check its path',
+    )
+  },
+)
 
 it('finds saved connections and the local cluster by name', async () => {
   expect(await settings({ saved: 'staging' })).toEqual({ bootstrap: 'a:1,b:2' })
