@@ -41,7 +41,7 @@ export async function parseClientProperties(
   return parsed
 }
 
-/** Reads a file such as a trust store. The parser would take a command's own kind of failure for an internal error. */
+/** Reads a file such as a trust store. The parser would report a `CommandFailure` as an internal error. */
 function readReferencedFile(path: string, io: CommandIo): Uint8Array {
   try {
     return io.readFile(path)
