@@ -51,8 +51,11 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
    */
   reset(): Promise<void>
   readonly snapshots: HostSnapshots
-  /** Calls the listener after a reset or a restore has exchanged the files, and before the new brokers start. It must not throw. */
-  onReplaced(listener: (event: ClusterReplaced) => void): void
+  /**
+   * Calls the listener after a reset or a restore has exchanged the files, and before the new brokers start. It must not throw.
+   * Returns a function that removes it.
+   */
+  onReplaced(listener: (event: ClusterReplaced) => void): () => void
   /** Kills all running brokers at once, as a crash would. */
   kill(): Promise<void>
   /** Removes group members whose connection has closed, on all brokers. Returns the transactional ids of connected producers. */

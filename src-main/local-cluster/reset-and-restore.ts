@@ -18,7 +18,7 @@ export interface ResetAndRestoreOptions extends Pick<MembersOptions, 'secure'> {
 }
 
 interface ResetAndSnapshots {
-  onReplaced(listener: (event: ClusterReplaced) => void): void
+  onReplaced(listener: (event: ClusterReplaced) => void): () => void
   reset(): Promise<void>
   readonly snapshots: HostSnapshots
 }
@@ -29,7 +29,10 @@ export function createResetAndSnapshots(options: ResetAndRestoreOptions, parts: 
     for (const listener of listeners) listener(event)
   })
   return {
-    onReplaced: listener => void listeners.add(listener),
+    onReplaced(listener) {
+      listeners.add(listener)
+      return () => void listeners.delete(listener)
+    },
     reset: () => replace({ cause: 'reset', summary: 'the cluster was reset' }, host => emptyDirectory(host, options.renew)),
     snapshots: createHostSnapshots({
       store: options.snapshotStore,

@@ -39,8 +39,20 @@ export function openRunTools(brokers: ClusterHost, signal: AbortSignal): OpenToo
     cleanupActions.push(() => client.close())
     return client
   }
+  // A producer retries its queued records even while it closes, and would write them to a restored cluster.
+  const producers: Pick<Producer, 'abandon'>[] = []
+  const abandonProducers = () => {
+    for (const producer of producers.splice(0)) producer.abandon().catch(() => undefined)
+  }
+  const stopWatching = brokers.onReplaced(abandonProducers)
+  const cleanUp = async () => {
+    await runCleanupActions(cleanupActions)
+    // A producer that did not close in time is still retrying.
+    abandonProducers()
+    stopWatching()
+  }
   let closing: Promise<void> | undefined
-  const close = () => (closing ??= runCleanupActions(cleanupActions))
+  const close = () => (closing ??= cleanUp())
   // On abort, close the clients. Their pending calls then fail, which ends the run.
   signal.addEventListener('abort', () => void close(), { once: true })
   const connectionProperties = { 'bootstrap.servers': bootstrap, ...securityProperties(brokers) }
@@ -51,7 +63,9 @@ export function openRunTools(brokers: ClusterHost, signal: AbortSignal): OpenToo
     admin: closeAtEnd(new RunAdmin(connectionProperties)),
     producer(properties) {
       signal.throwIfAborted()
-      return closeAtEnd(new Producer({ ...connectionProperties, ...properties }))
+      const producer = new Producer({ ...connectionProperties, ...properties })
+      producers.push(producer)
+      return closeAtEnd(producer)
     },
     consumer(properties) {
       signal.throwIfAborted()

@@ -313,6 +313,16 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     this.#sender.stop()
     await this.#closeClient()
   }
+
+  /**
+   * Disconnects at once, even during `close`, and fails the unsent records. The producer must have a client of its own.
+   * @internal
+   */
+  async abandon(): Promise<void> {
+    this.#isClosed = true
+    this.#sender.dropWaiting(new KafkaClientError('CLOSED'))
+    await this.#closeClient()
+  }
 }
 
 function describeBatch({ topic, partition, number, builder }: ProducerBatch) {

@@ -114,8 +114,10 @@ function readSlice(workbench: Workbench, request: TakeRequest, signal: AbortSign
   return workers.stream('slices.take', () => ({ ...request, connection }), { signal, writes: true })
 }
 
-async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: TopicRenames, signal: AbortSignal) {
+async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: TopicRenames, callSignal: AbortSignal) {
   const target = getLocalTarget(workbench)
+  // The worker stops only if its source is replaced, which may be another cluster or a snapshot.
+  const signal = AbortSignal.any([callSignal, workbench.clusters.untilReplaced(localConnection)])
   // Fail before the slow read if the topics cannot be imported. The groups are not known until the slice has been read.
   const localTopics = (request.topics ?? []).map(topic => toLocalName(names, topic))
   await checkImport(target, { topics: localTopics, groups: [] })
@@ -127,7 +129,8 @@ async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, name
       // The last item has the final report. It is held back, because the import is still to come.
       if (progress.report === null) yield progress
     }
-    yield* runImport(workbench, () => openStaged(stagingFolder), { names, signal, before: readProgress })
+    if (signal.aborted) throw cancelled(signal)
+    yield* runImport(workbench, () => openStaged(stagingFolder), { names, signal: callSignal, before: readProgress })
   } finally {
     await discardPath(stagingFolder, { recursive: true })
   }

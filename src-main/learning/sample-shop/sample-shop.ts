@@ -5,12 +5,13 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { SampleShopView } from '../../contract/views/cluster.ts'
 import { refused, toFailure } from '../../base/failures.ts'
+import { deferred } from '../../base/scheduling/async.ts'
 import { watched, type Watched } from '../../base/scheduling/watch.ts'
 import { noShopContent, type ShopContent, ShopOwnership } from './shop-ownership.ts'
 import { registerPaymentSchemas, removeShop, setUpShop, type ShopSchemas } from './shop-setup.ts'
 import { shopGroups, shopTopicNames } from './shop-topics.ts'
 import type { ShopTraffic } from './shop-traffic.ts'
-import type { ClusterReplaced } from '../../base/cluster-replaced.ts'
+import { type ClusterReplaced, stoppedByReplacement } from '../../base/cluster-replaced.ts'
 import type { ShopStore } from './shop-store.ts'
 
 export interface SampleShop {
@@ -74,6 +75,7 @@ class Shop implements SampleShop {
   #traffic: ShopTraffic | undefined
   /** Counts pauses and replacements of the cluster. Each of them cancels any start that is in progress. */
   #interruptionCount = 0
+  #nextReplacement = deferred<ClusterReplaced>()
 
   constructor(sources: ShopSources) {
     this.#sources = sources
@@ -106,7 +108,9 @@ class Shop implements SampleShop {
     if (state === 'starting' || state === 'stopping') throw refused(`the sample shop is ${state}`)
     this.#updateView({ state: 'stopping' })
     try {
-      await this.#detachTraffic()?.stop()
+      const replacement = await this.#stopTraffic()
+      // The user has asked to remove the shop of the old cluster, and not the one that a snapshot has brought back.
+      if (replacement !== undefined) throw stoppedByReplacement(replacement)
       const remainingGroups = await removeShop(this.#sources.client(), this.#ownership, this.#sources.schemas)
       const message = `Some of the shop’s groups were not deleted: ${remainingGroups.join(', ')}. Delete them on the Groups page once they are empty.`
       this.#updateView(remainingGroups.length === 0 ? absentView : { ...absentView, failure: refused(message).failure })
@@ -119,11 +123,14 @@ class Shop implements SampleShop {
   async pause(reason?: Failure): Promise<void> {
     const { topics, groups, state } = this.view.value
     this.#interruptionCount += 1
-    await this.#detachTraffic()?.stop()
+    await this.#stopTraffic()
     if (isActive(state) && reason !== undefined) this.#updateView({ ...absentView, topics, groups, failure: reason })
   }
 
-  async followReplacement({ summary, started }: ClusterReplaced): Promise<void> {
+  async followReplacement(event: ClusterReplaced): Promise<void> {
+    const { summary, started } = event
+    this.#nextReplacement.resolve(event)
+    this.#nextReplacement = deferred()
     this.#interruptionCount += 1
     const isInterrupted = this.#watchForInterruption()
     const wasActive = isActive(this.view.value.state)
@@ -174,6 +181,15 @@ class Shop implements SampleShop {
   #watchForInterruption(): () => boolean {
     const countAtStart = this.#interruptionCount
     return () => this.#interruptionCount !== countAtStart
+  }
+
+  /** Lets the traffic send its last records. If the cluster is replaced meanwhile, drops them and returns that event. */
+  async #stopTraffic(): Promise<ClusterReplaced | undefined> {
+    const traffic = this.#detachTraffic()
+    if (traffic === undefined) return undefined
+    const replacement = await Promise.race([traffic.stop().then(() => undefined), this.#nextReplacement.promise])
+    if (replacement !== undefined) traffic.abandon()
+    return replacement
   }
 
   /** Returns the traffic, which the caller must then end. */

@@ -82,6 +82,8 @@ export const dyingLeader = experiment({
       .producer({ 'linger.ms': 0, acks, 'enable.idempotence': acks === 'all' })
       .send({ topic, key: 'Order 2', value: '' })
       .then(() => acknowledged.push('Order 2'))
+    // If the run is cancelled, the send may fail without ever being awaited.
+    sendingOrder2.catch(() => undefined)
     await waitForOrder2(leader, 'order 2 on the leader')
     await reportSend({ text: 'Order 2 reaches the leader', order: 2, to: leader })
     if (acks === 1) await sendingOrder2.then(() => reportOrder2Acknowledged(leader))

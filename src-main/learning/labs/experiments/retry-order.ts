@@ -71,6 +71,8 @@ export const retryOrder = experiment({
     let thirdSend: Promise<unknown> | undefined
     reportBatches(stage, producer, () => {
       thirdSend ??= send(orders[2])
+      // If the run is cancelled, the send may fail without ever being awaited.
+      thirdSend.catch(() => undefined)
     })
     await send(orders[1])
     await thirdSend
