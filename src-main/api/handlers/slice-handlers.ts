@@ -116,7 +116,7 @@ function readSlice(workbench: Workbench, request: TakeRequest, signal: AbortSign
 
 async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: TopicRenames, callSignal: AbortSignal) {
   const target = getLocalTarget(workbench)
-  // The worker stops only if its source is replaced, which may be another cluster or a snapshot.
+  // The worker only watches the slice's source. The read must also stop if the local cluster, its target, is replaced.
   const signal = AbortSignal.any([callSignal, workbench.clusters.untilReplaced(localConnection)])
   // Fail before the slow read if the topics cannot be imported. The groups are not known until the slice has been read.
   const localTopics = (request.topics ?? []).map(topic => toLocalName(names, topic))
@@ -129,6 +129,7 @@ async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, name
       // The last item has the final report. It is held back, because the import is still to come.
       if (progress.report === null) yield progress
     }
+    // `runImport` notices only the replacements that happen from now on.
     if (signal.aborted) throw cancelled(signal)
     yield* runImport(workbench, () => openStaged(stagingFolder), { names, signal: callSignal, before: readProgress })
   } finally {

@@ -13,6 +13,7 @@ import {
   type SettingHandler,
   createSetter,
 } from './connection-draft.ts'
+import type { ReadFile } from './named-files.ts'
 import { applyJaas } from './security/sasl-settings.ts'
 
 // The syntax of a JAAS file.
@@ -99,11 +100,7 @@ export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
 }
 
 /** Applies the section KafkaClient that was pasted, or else that of the JAAS file. Problems are added to the draft. */
-export async function readJaasFile(
-  draft: RecognizedSettings,
-  readFile: (path: string) => Promise<Uint8Array>,
-  unreadableHint: string,
-): Promise<void> {
+export async function readJaasFile(draft: RecognizedSettings, readFile: ReadFile, unreadableHint: string): Promise<void> {
   const { jaasFile, jaasSection: pastedSection, hasLoginModule, problems } = draft
   // As in Kafka, a login module from `sasl.jaas.config` takes precedence.
   if (hasLoginModule === true) return

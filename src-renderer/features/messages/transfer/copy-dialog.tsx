@@ -57,7 +57,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const exactRecordCount = preview.data?.isWhole === true ? preview.data.records : undefined
   const hasTarget = form.topic !== '' && form.connection !== undefined
   const start = () => {
-    if (run !== undefined || disabledReason !== undefined || request === null) return
+    if (request === null) return
     setRunId(startTransfer({ kind: 'copy', ...request, ratePerSecond, createsTopic }))
   }
   const fieldProps = { form, onChange: (change: Partial<typeof form>) => setForm({ ...form, ...change }) }
