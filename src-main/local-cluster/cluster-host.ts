@@ -52,8 +52,8 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
   reset(): Promise<void>
   readonly snapshots: HostSnapshots
   /**
-   * Calls the listener after a reset or a restore has exchanged the files, and before the new brokers start. It must not throw.
-   * Returns a function that removes it.
+   * Calls the listener after a reset or a restore has exchanged the files, and before the new brokers start.
+   * The listener must not throw. Returns a function that removes the listener.
    */
   onReplaced(listener: (event: ClusterReplaced) => void): () => void
   /** Kills all running brokers at once, as a crash would. */

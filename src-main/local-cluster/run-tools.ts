@@ -40,15 +40,15 @@ export function openRunTools(brokers: ClusterHost, signal: AbortSignal): OpenToo
     return client
   }
   // A producer retries its queued records even while it closes, and would write them to a restored cluster.
-  const producers: Pick<Producer, 'abandon'>[] = []
-  const abandonProducers = () => {
-    for (const producer of producers.splice(0)) producer.abandon().catch(() => undefined)
+  const producers: Pick<Producer, 'forceClose'>[] = []
+  const forceCloseProducers = () => {
+    for (const producer of producers.splice(0)) producer.forceClose().catch(() => undefined)
   }
-  const stopWatching = brokers.onReplaced(abandonProducers)
+  const stopWatching = brokers.onReplaced(forceCloseProducers)
   const cleanUp = async () => {
     await runCleanupActions(cleanupActions)
     // A producer that did not close in time is still retrying.
-    abandonProducers()
+    forceCloseProducers()
     stopWatching()
   }
   let closing: Promise<void> | undefined

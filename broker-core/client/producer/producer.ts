@@ -318,9 +318,11 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
    * Disconnects at once, even during `close`, and fails the unsent records. The producer must have a client of its own.
    * @internal
    */
-  async abandon(): Promise<void> {
+  async forceClose(): Promise<void> {
     this.#isClosed = true
-    this.#sender.dropWaiting(new KafkaClientError('CLOSED'))
+    const error = new KafkaClientError('CLOSED')
+    this.#blockedRecords.clear(error)
+    this.#sender.dropWaiting(error)
     await this.#closeClient()
   }
 }

@@ -99,7 +99,7 @@ export class Sender implements TransactionSender {
     })
   }
 
-  /** Fails all waiting batches, because their transaction has ended or failed. */
+  /** Fails all waiting batches with this error. */
   dropWaiting(reason: KafkaClientError): void {
     this.#failWaiting(everyBatch, () => reason)
   }
