@@ -1,7 +1,15 @@
 // A restore keeps the cluster's id and ports, so a client that is still retrying would not notice that its cluster has been replaced.
-import { expect, it, onTestFinished } from 'vitest'
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
+import { recoverImports } from '../../src-main/app/import-bundle.ts'
+import { newNotices } from '../../src-main/base/notices.ts'
+import { registryClient } from '../../src-main/connections/registry/client.ts'
 import { openRunTools } from '../../src-main/local-cluster/run-tools.ts'
+import { listImportJournals } from '../../src-main/settings/directories.ts'
+import { ImportJournal } from '../../src-main/transfer/slices/import/import-journal.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
+import { batchAt, topicOf, writeBundle } from '../helpers/made-slice.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 
@@ -9,10 +17,10 @@ const connection = 'local'
 const snapshot = { name: 'saved' }
 const stopped = 'Stopped because the snapshot “saved” was restored.'
 
-async function startWorkbench(): Promise<LocalWorkbench> {
+async function startWorkbench({ hasRegistry = false } = {}): Promise<LocalWorkbench> {
   const folder = newDataFolder()
   const overrides = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
-  const bench = await openLocalWorkbench(folder, { brokers: 1, port: await freePortRun(1), overrides })
+  const bench = await openLocalWorkbench(folder, { brokers: 1, port: await freePortRun(1), overrides, hasRegistry })
   onTestFinished(async () => {
     await bench.close()
     removeDataFolder(folder)
@@ -43,7 +51,8 @@ it.for(['running', 'stopping', 'stopped'])('a scenario that is %s sends no queue
   expect(await countRecords(bench, 'events')).toBe(0)
 })
 
-it('a sample shop that is still stopping does not delete the restored shop', async () => {
+/** Starts the sample shop, saves a snapshot of it, and keeps it from stopping. */
+async function startStalledShop(): Promise<LocalWorkbench> {
   const bench = await startWorkbench()
   await bench.call('sampleShop.start', { connection, ordersPerSecond: 100 })
   await expect.poll(() => countRecords(bench, 'orders')).toBeGreaterThan(0)
@@ -51,6 +60,18 @@ it('a sample shop that is still stopping does not delete the restored shop', asy
   // The shop cannot stop while a record is unacknowledged.
   await bench.call('faults.add', { connection, fault: { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' } })
   await expect.poll(() => bench.host.faults.list()[0]?.hits).toBeGreaterThan(0)
+  return bench
+}
+
+it('a reset completes the removal of a sample shop that is still stopping', async () => {
+  const bench = await startStalledShop()
+  const [stopping] = await Promise.allSettled([bench.call('sampleShop.stop', { connection }), bench.host.reset()])
+  expect(stopping).toMatchObject({ status: 'fulfilled' })
+  await expect(countRecords(bench, 'orders')).rejects.toThrow('There is no such topic')
+})
+
+it('a sample shop that is still stopping does not delete the restored shop', async () => {
+  const bench = await startStalledShop()
   const stopping = bench.call('sampleShop.stop', { connection }).catch((error: Error) => error.message)
   await bench.call('snapshots.restore', snapshot)
   expect(await stopping).toBe(stopped)
@@ -72,3 +93,49 @@ it('a slice that is still being read is not imported into a restored cluster', a
   await expect(takeSlice()).rejects.toThrow(stopped)
   await expect(countRecords(bench, 'imported')).rejects.toThrow('There is no such topic')
 })
+
+/** Imports a slice, and runs `interrupt` when only its committed offsets are missing. */
+async function importWithInterruption(bench: LocalWorkbench, schema: string, interrupt: () => Promise<void>): Promise<void> {
+  const path = await writeBundle(
+    join(bench.folder, 'test.bundle'),
+    {
+      topics: [topicOf('imported', [[0, 1]])],
+      schemas: [{ id: 1, type: 'AVRO', schema, references: [], versions: [{ subject: 'imported-value', version: 1 }] }],
+      groups: [{ name: 'billing', kind: 'consumer', positions: [{ topic: 'imported', partition: 0, offset: 1, metadata: '' }] }],
+    },
+    [['imported', 0, [batchAt(0, ['a'])]]],
+  )
+  const { add } = ImportJournal.prototype
+  const spy = vi.spyOn(ImportJournal.prototype, 'add').mockImplementation(async function (this: ImportJournal, step) {
+    await add.call(this, step)
+    if (step.kind === 'group') await interrupt()
+  })
+  onTestFinished(() => spy.mockRestore())
+  for await (const _ of bench.stream('slices.open', { path, names: {} }, new AbortController().signal));
+}
+
+it.for(['reset', 'earlier snapshot', 'snapshot of the import'])(
+  'the recovery of an import keeps the schemas of the cluster that replaced its own: %s',
+  async replacement => {
+    const bench = await startWorkbench({ hasRegistry: true })
+    const schema = '"string"'
+    if (replacement === 'earlier snapshot') await bench.call('snapshots.save', snapshot)
+    const importing = importWithInterruption(bench, schema, async () => {
+      if (replacement === 'snapshot of the import') await bench.call('snapshots.save', snapshot)
+      if (replacement === 'reset') await bench.host.reset()
+      else await bench.call('snapshots.restore', snapshot)
+    })
+    await expect(importing).rejects.toThrow(/^Stopped because/)
+
+    const registry = registryClient({ url: bench.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
+    const register = () => registry.request('/subjects/imported-value/versions', { method: 'POST', body: { schema } })
+    await expect.poll(register).toContain('"id":1')
+    const notices = newNotices(Date.now, () => undefined)
+    await recoverImports(await listImportJournals(bench.folder), bench.host, bench.registryUrl, notices)
+
+    expect(await registry.request('/subjects')).toContain('imported-value')
+    expect(await listImportJournals(bench.folder)).toEqual([])
+    await bench.caughtUp()
+    await expect(countRecords(bench, 'imported')).rejects.toThrow('There is no such topic')
+  },
+)

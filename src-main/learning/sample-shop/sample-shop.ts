@@ -75,6 +75,7 @@ class Shop implements SampleShop {
   #traffic: ShopTraffic | undefined
   /** Counts pauses and replacements of the cluster. Each of them cancels any start that is in progress. */
   #interruptionCount = 0
+  /** Resolves when the cluster is next replaced. */
   #nextReplacement = deferred<ClusterReplaced>()
 
   constructor(sources: ShopSources) {
@@ -109,6 +110,9 @@ class Shop implements SampleShop {
     this.#updateView({ state: 'stopping' })
     try {
       const replacement = await this.#stopTraffic()
+      await replacement?.started
+      // A reset has removed the shop along with everything else.
+      if (replacement?.cause === 'reset') return this.#updateView(absentView)
       // The user has asked to remove the shop of the old cluster, and not the one that a snapshot has brought back.
       if (replacement !== undefined) throw stoppedByReplacement(replacement)
       const remainingGroups = await removeShop(this.#sources.client(), this.#ownership, this.#sources.schemas)

@@ -4,7 +4,7 @@ import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { writingTo } from '../../../base/files/file-errors.ts'
-import { retryWhileLocked } from '../../../base/files/file-operations.ts'
+import { replaceFile, retryWhileLocked } from '../../../base/files/file-operations.ts'
 
 const journalFormat = 1
 
@@ -28,6 +28,8 @@ const importStep = z.discriminatedUnion('kind', [
 
 export type ImportStep = z.output<typeof importStep>
 
+const toLine = (step: ImportStep): string => `${JSON.stringify({ format: journalFormat, ...step })}\n`
+
 /** A write-ahead journal with one line per import step, so that the next start can clean up after a crash. */
 export class ImportJournal {
   readonly path: string
@@ -41,10 +43,18 @@ export class ImportJournal {
   async add(step: ImportStep): Promise<void> {
     await writingTo(this.path, async () => {
       if (this.steps.length === 0) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
-      const line = `${JSON.stringify({ format: journalFormat, ...step })}\n`
-      await retryWhileLocked(() => appendFile(this.path, line, { mode: 0o600 }))
+      await retryWhileLocked(() => appendFile(this.path, toLine(step), { mode: 0o600 }))
     })
     this.steps.push(step)
+  }
+
+  /**
+   * Removes the schemas and groups from the file, for when the cluster has been replaced: those of the new cluster may have the same
+   * names and ids. The other steps stay, because a snapshot may hold the unfinished import, and recovery can recognise its topics.
+   */
+  async forgetSchemasAndGroups(): Promise<void> {
+    const remaining = this.steps.filter(({ kind }) => kind !== 'schema' && kind !== 'group')
+    if (remaining.length < this.steps.length) await replaceFile(this.path, remaining.map(toLine).join(''))
   }
 }
 

@@ -98,6 +98,17 @@ class SliceImport {
 
   /** Rolls back the import. If that fails too, the journal is left for the next start. */
   async undo(): Promise<void> {
+    try {
+      await this.#rollBack()
+    } catch (error) {
+      // A reset or a restore closes the client, which fails the rollback.
+      const isClusterReplaced = cancelled(this.#signal).failure.reason === 'CLUSTER_REPLACED'
+      if (isClusterReplaced) await this.#journal.forgetSchemasAndGroups()
+      throw error
+    }
+  }
+
+  async #rollBack(): Promise<void> {
     const { client, registry } = this.#target
     const { path, steps } = this.#journal
     // Once the topics are being opened to producers, they may hold new records and must not be deleted.
