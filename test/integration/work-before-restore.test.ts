@@ -65,8 +65,7 @@ async function startStalledShop(): Promise<LocalWorkbench> {
 
 it('a reset completes the removal of a sample shop that is still stopping', async () => {
   const bench = await startStalledShop()
-  const [stopping] = await Promise.allSettled([bench.call('sampleShop.stop', { connection }), bench.host.reset()])
-  expect(stopping).toMatchObject({ status: 'fulfilled' })
+  await Promise.all([bench.call('sampleShop.stop', { connection }), bench.host.reset()])
   await expect(countRecords(bench, 'orders')).rejects.toThrow('There is no such topic')
 })
 
@@ -115,7 +114,7 @@ async function importWithInterruption(bench: LocalWorkbench, schema: string, int
 }
 
 it.for(['reset', 'earlier snapshot', 'snapshot of the import'])(
-  'the recovery of an import keeps the schemas of the cluster that replaced its own: %s',
+  'import recovery keeps the schemas of the new cluster: %s',
   async replacement => {
     const bench = await startWorkbench({ hasRegistry: true })
     const schema = '"string"'
@@ -127,6 +126,8 @@ it.for(['reset', 'earlier snapshot', 'snapshot of the import'])(
     })
     await expect(importing).rejects.toThrow(/^Stopped because/)
 
+    // The brokers are already running, so this only waits for the registry.
+    await bench.start()
     const registry = registryClient({ url: bench.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
     const register = () => registry.request('/subjects/imported-value/versions', { method: 'POST', body: { schema } })
     await expect.poll(register).toContain('"id":1')

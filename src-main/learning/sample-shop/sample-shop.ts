@@ -110,6 +110,7 @@ class Shop implements SampleShop {
     this.#updateView({ state: 'stopping' })
     try {
       const replacement = await this.#stopTraffic()
+      // Leftovers can be looked up only when the new brokers are running.
       await replacement?.started
       // A reset has removed the shop along with everything else.
       if (replacement?.cause === 'reset') return this.#updateView(absentView)

@@ -50,7 +50,8 @@ export class ImportJournal {
 
   /**
    * Removes the schemas and groups from the file, for when the cluster has been replaced: those of the new cluster may have the same
-   * names and ids. The other steps stay, because a snapshot may hold the unfinished import, and recovery can recognise its topics.
+   * names and ids. If a snapshot brings back the unfinished import, its schemas and groups are therefore kept too. The other steps
+   * are safe to replay, because they affect only topics that are still closed and subjects that are still in IMPORT mode.
    */
   async forgetSchemasAndGroups(): Promise<void> {
     const remaining = this.steps.filter(({ kind }) => kind !== 'schema' && kind !== 'group')

@@ -4,6 +4,7 @@
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { createTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import { isAbortedByReplacement } from '../../../base/cluster-replaced.ts'
 import { toClientError, cancelled } from '../../../base/failures.ts'
 import { discardPath, removePath } from '../../../base/files/file-operations.ts'
 import type { SliceContents } from '../../../contract/slice-contents.ts'
@@ -101,9 +102,8 @@ class SliceImport {
     try {
       await this.#rollBack()
     } catch (error) {
-      // A reset or a restore closes the client, which fails the rollback.
-      const isClusterReplaced = cancelled(this.#signal).failure.reason === 'CLUSTER_REPLACED'
-      if (isClusterReplaced) await this.#journal.forgetSchemasAndGroups()
+      // A reset or a restore closes the client, which fails the rollback. Part of the journal then no longer applies.
+      if (isAbortedByReplacement(this.#signal)) await this.#journal.forgetSchemasAndGroups()
       throw error
     }
   }
