@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { normalizePath, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
 import { compiledFolders, compiledProduct } from './test/setup/compiled-product.ts'
+import { timeoutFactor } from './test/setup/properties.ts'
 import { testFolders } from './test/setup/test-folders.mjs'
 
 /** Tests start Apache Kafka for seconds at a time, which is too short for the JVM's optimizing compiler to pay off. */
@@ -40,7 +41,7 @@ const projects = testFolders.map(({ name, folder, timeoutMs }) => ({
     exclude: testFolders.filter(other => other.folder.startsWith(`${folder}/`)).map(nested => `test/${nested.folder}/**`),
     env: name === 'java' ? kafkaEnv : {},
     ...(name === 'components' ? componentOptions : {}),
-    testTimeout: timeoutMs,
+    testTimeout: timeoutMs * timeoutFactor,
     hookTimeout: timeoutMs,
     // By itself, Vitest would wait for a second only.
     expect: { poll: { timeout: 50_000, interval: 10 } },

@@ -15,7 +15,7 @@ let cluster: CanaryCluster
 
 beforeAll(async () => {
   cluster = await startCanaryCluster(recordsPerTopic)
-}, 120_000)
+})
 afterAll(() => cluster.close())
 
 describe('slice --anonymize', () => {

@@ -84,4 +84,4 @@ it('CLEAN-08: compacting many times more keys than the map holds needs memory fo
     directory.abandon()
     rmSync(path, { recursive: true, force: true })
   }
-}, 120_000)
+})

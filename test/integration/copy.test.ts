@@ -50,7 +50,7 @@ async function connectTarget(hasRegistry: boolean): Promise<string> {
 beforeAll(async () => {
   ;[source, target] = await Promise.all([openSide('source'), openSide('target')])
   other = await connectTarget(true)
-}, 120_000)
+})
 
 afterAll(async () => {
   for (const { bench, client } of [source, target]) await client.close().then(() => bench.close())

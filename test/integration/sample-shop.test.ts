@@ -28,4 +28,4 @@ it('yields risks and a hint about one service of the sample shop, and gives ever
   await expect.poll(topicsUsed, { interval: 500, timeout: 40_000 }).toEqual([6, 6])
   // The hint is derived from the timing of the latest requests, so a busy machine may withdraw it.
   expect([...(await found())].filter(it => it !== 'hint click-tracker')).toEqual(['risk click-tracker'])
-}, 120_000)
+})

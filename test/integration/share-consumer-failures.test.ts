@@ -33,7 +33,7 @@ it('a share consumer reports a killed leader, and only unacknowledged records ar
     if (value === 'b' && !isHit) break
   }
   expect(seen.join(' ')).toBe('a confirmed b failed c failed b confirmed')
-}, 60_000)
+})
 
 it('a share consumer warns of a missing topic, and waits for it', async () => {
   await using cluster = await library.startCluster()

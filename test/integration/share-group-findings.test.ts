@@ -59,4 +59,4 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   await slow.commit()
   await expect.poll(found, calmly).toEqual(['problem acknowledged-too-late slow'])
   await hasty.close()
-}, 120_000)
+})

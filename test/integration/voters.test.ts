@@ -104,4 +104,4 @@ it('KIP-853: a fourth node becomes a voter, one that lost its disk removes its o
   }, 'the leader that removed itself is followed by another')
   expect(next.voters).toEqual([1, 2, 3, 4].filter(id => id !== leaderId).map(id => key(id)))
   await createTopic(talk, quorum.port(leaderId), { name: 'at-the-end' })
-}, 120_000)
+})

@@ -42,7 +42,7 @@ describe.each(['Event Hubs', 'MSK Serverless'] as const)('a cluster with only th
     removeDataFolder(folder)
   })
 
-  it('runs every command, or names the API that it lacks', { timeout: 120_000 }, async () => {
+  it('runs every command, or names the API that it lacks', async () => {
     expect(await runCommandTour(broker.bootstrap, folder)).toEqual(missing[name])
   })
 

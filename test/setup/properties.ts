@@ -8,6 +8,9 @@ const runSeed = Number(process.env['PROPERTY_SEED'] ?? 1)
 fc.configureGlobal({ seed: runSeed })
 
 const runsAllCases = process.env['PROPERTY_CASES'] === 'all'
+const caseDivisor = 5
+/** A test that runs all of its cases needs more time in proportion. */
+export const timeoutFactor = runsAllCases ? caseDivisor : 1
 const defaultCases = 100
 /** Properties with very few cases generate large inputs, and a single one would miss too much. */
 const minCases = 5
@@ -18,6 +21,6 @@ export function assert<T>(property: fc.IRawProperty<T>, given: fc.Parameters<T> 
   const parameters = { ...given, seed: runSeed + (given.seed ?? 1) - 1 }
   if (runsAllCases) return fc.assert(property, parameters)
   const { numRuns = defaultCases, examples = [] } = parameters
-  const generated = Math.max(minCases, Math.ceil(numRuns / 5))
+  const generated = Math.max(minCases, Math.ceil(numRuns / caseDivisor))
   return fc.assert(property, { ...parameters, numRuns: Math.min(numRuns, examples.length + generated) })
 }

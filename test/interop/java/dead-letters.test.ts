@@ -117,21 +117,17 @@ async function play(port: number, replicationFactor: number) {
   return Object.fromEntries(await Promise.all(Object.entries(cases).map(playCase)))
 }
 
-it.runIf(missing === undefined)(
-  'SH-07: three of our brokers write the same dead letters as Apache Kafka',
-  { timeout: 240_000 },
-  async () => {
-    const cluster = await startCluster({ properties })
-    onTestFinished(() => cluster.close())
-    const ours = await play(cluster.bootstrap[0]!.port, 3)
-    const [folder, port] = [mkdtempSync(join(tmpdir(), 'brokerbench-dead-letters-')), await freePortRun(101)]
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-    const kafka = await startApacheKafka(1, { folder, port, overrides: Object.entries(properties).map(entry => entry.join('=')) })
-    onTestFinished(() => kafka.close())
-    expect(ours).toEqual(await play(port, 1))
-    expect(Object.values(ours).map(({ letters }) => letters.flat().length)).toEqual([3, 3, 3, 0, 0, 0, 3])
-    expect(new Set(cluster.complaints.map(line => /"reason":"(.*?)"/.exec(line)?.[1]))).toEqual(
-      new Set(['MESSAGE_TOO_LARGE', 'INVALID_RECORD', 'not-enabled']),
-    )
-  },
-)
+it.runIf(missing === undefined)('SH-07: three of our brokers write the same dead letters as Apache Kafka', async () => {
+  const cluster = await startCluster({ properties })
+  onTestFinished(() => cluster.close())
+  const ours = await play(cluster.bootstrap[0]!.port, 3)
+  const [folder, port] = [mkdtempSync(join(tmpdir(), 'brokerbench-dead-letters-')), await freePortRun(101)]
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const kafka = await startApacheKafka(1, { folder, port, overrides: Object.entries(properties).map(entry => entry.join('=')) })
+  onTestFinished(() => kafka.close())
+  expect(ours).toEqual(await play(port, 1))
+  expect(Object.values(ours).map(({ letters }) => letters.flat().length)).toEqual([3, 3, 3, 0, 0, 0, 3])
+  expect(new Set(cluster.complaints.map(line => /"reason":"(.*?)"/.exec(line)?.[1]))).toEqual(
+    new Set(['MESSAGE_TOO_LARGE', 'INVALID_RECORD', 'not-enabled']),
+  )
+})

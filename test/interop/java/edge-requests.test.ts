@@ -6,7 +6,7 @@ import { edgeProperties, recordedResponses, sendEdgeRequests } from '../../helpe
 /** RECORD_EDGE_REQUESTS=1 records the responses again. */
 const isRecording = process.env['RECORD_EDGE_REQUESTS'] !== undefined
 
-it('Apache Kafka gives the recorded responses to unusual requests', { timeout: 240_000 }, async context => {
+it('Apache Kafka gives the recorded responses to unusual requests', async context => {
   const missing = apacheKafkaMissing()
   if (missing !== undefined) context.skip(missing)
   const kafka = await startApacheKafka(1, { overrides: Object.entries(edgeProperties).map(pair => pair.join('=')) })

@@ -13,7 +13,7 @@ describe.runIf(missing === undefined)('a foreign cluster', () => {
   beforeAll(async () => {
     kafka = await startApacheKafka(1)
     workbench = openWorkbenchOn(kafka.bootstrap)
-  }, 120_000)
+  })
   afterAll(async () => {
     await workbench?.close()
     kafka?.close()

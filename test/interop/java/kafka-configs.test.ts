@@ -54,7 +54,7 @@ async function describedBy(bootstrap: string): Promise<readonly string[]> {
 }
 
 describe.runIf(missing === undefined)('DescribeConfigs on both clusters', () => {
-  it('META-08: names, values, sources, types, flags and synonyms are the same', { timeout: 180_000 }, async () => {
+  it('META-08: names, values, sources, types, flags and synonyms are the same', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'brokerbench-configs-'))
     const overrides = Object.entries(properties).map(([name, value]) => `${name}=${value}`)
     const kafka = await startApacheKafka(1, { folder, port: await freePortRun(101), overrides })

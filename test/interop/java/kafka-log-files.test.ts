@@ -130,7 +130,7 @@ describe.runIf(hasKafka)("Apache Kafka's dump-log", () => {
     // The script that starts the tool may print colour codes first.
     complaints = stripVTControlCharacters(dumped.stderr)
     expect(dumped.status, complaints).toBe(0)
-  }, 120_000)
+  })
 
   afterAll(() => fs.rmSync(root, { recursive: true, force: true }))
 
@@ -188,7 +188,7 @@ describe.runIf(hasKafka)("Apache Kafka's dump-log", () => {
     )
   })
 
-  it('prints the numbers that the storage screen shows, down to each record', { timeout: 120_000 }, async () => {
+  it('prints the numbers that the storage screen shows, down to each record', async () => {
     const directory = openDirectoryCalls(join(root, 'data'))
     const dumped = dumpedFiles(dumpWithKafka(join(root, 'data')))
     try {

@@ -49,14 +49,14 @@ describe.skipIf(!canRun)("Kafka's tools and our log directories", () => {
     })
     await broker.ready
     talk = conversation()
-  }, 120_000)
+  })
   afterAll(async () => {
     talk.close()
     await broker.stop()
     removeDataFolder(root)
   })
 
-  it('REPL-18: kafka-reassign-partitions with log_dirs, kafka-log-dirs', { timeout: 240_000 }, async () => {
+  it('REPL-18: kafka-reassign-partitions with log_dirs, kafka-log-dirs', async () => {
     const bootstrap = ['--bootstrap-server', `127.0.0.1:${port}`]
     const topic = await createTopic(talk, port, { name: 'moved', replicationFactor: 1 })
     const values = Array.from({ length: 50 }, (_, index) => `value ${index}`)

@@ -104,7 +104,7 @@ describe.runIf(missing === undefined)('a cluster of release 0.1.0, whose first c
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-released-'))
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('is served by Apache Kafka after it was started once with our broker', { timeout: 180_000 }, async () => {
+  it('is served by Apache Kafka after it was started once with our broker', async () => {
     execFileSync('tar', ['-xzf', join(recordingFolder, 'release-0.1.0.tar.gz'), '-C', folder])
     const data = join(folder, 'node-1', 'data')
     mkdirSync(join(folder, 'node-1'))

@@ -39,10 +39,10 @@ describe.skipIf(!canRun)("Kafka's tools and our voters", () => {
     await Promise.all([1, 2].map(nodeId => quorum.start(nodeId)))
     quorum.format(3)
     await quorum.start(3)
-  }, 120_000)
+  })
   afterAll(async () => await quorum.close())
 
-  it('kafka-metadata-quorum adds a controller, shows it, and removes one', { timeout: 240_000 }, async () => {
+  it('kafka-metadata-quorum adds a controller, shows it, and removes one', async () => {
     const features = tool('features', ...bootstrap(), 'describe').text
     expect(features).toMatch(
       /Feature: kraft\.version\s+SupportedMinVersion: 0\s+SupportedMaxVersion: 1\s+FinalizedVersionLevel: 1/,

@@ -53,7 +53,7 @@ describe.runIf(missing === undefined)(`odd batches on our broker and on Apache K
   beforeAll(async () => {
     kafka = await startApacheKafka(1)
     return () => kafka.close()
-  }, 120_000)
+  })
 
   it.each([...topicConfigs.entries()])('get the same errors and are read back alike (%i: %o)', async (column, configs) => {
     const cluster = await startCluster({ brokers: 1 })

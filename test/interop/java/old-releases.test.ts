@@ -90,7 +90,7 @@ describe.runIf(unavailable === undefined).each(Object.keys(missing) as Release[]
   afterAll(() => {
     kafka.close()
     removeDataFolder(folder)
-  }, 90_000)
+  })
 
   it('runs every command, or names the API that it lacks', async () => {
     expect(await runCommandTour(kafka.bootstrap, folder)).toEqual(missing[name])

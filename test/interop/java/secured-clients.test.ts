@@ -45,7 +45,7 @@ describe.runIf(missing === undefined)('clients on a secured cluster', () => {
     const { tokenId } = await bench.call('access.createToken', { ...local, owner: 'User:app' })
     const { hmac } = await bench.call('access.tokenSecret', { ...local, tokenId })
     tokenLogin = `${login}.scram.ScramLoginModule required username="${tokenId}" password="${hmac}" tokenauth="true";`
-  }, 120_000)
+  })
   afterAll(async () => {
     await bench.close()
     program.remove()

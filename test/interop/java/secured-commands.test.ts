@@ -24,7 +24,7 @@ describe.runIf(missing === undefined)("prints the same as Kafka's own tool on a 
     opened.push((theirs = await startSecuredKafka()))
     opened.push((ours = await startSecuredKafka()))
     tools = startKafkaTools()
-  }, 290_000)
+  })
   afterAll(() => {
     // It may be missing if a cluster did not start.
     ;(tools as typeof tools | undefined)?.close()

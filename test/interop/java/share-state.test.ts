@@ -142,7 +142,7 @@ describe.runIf(missing === undefined)('SH-05: the share coordinator beside Apach
     } finally {
       kafka.close()
     }
-  }, 180_000)
+  })
 
   afterAll(() => {
     talk.close()

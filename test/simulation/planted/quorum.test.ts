@@ -34,5 +34,5 @@ const profiles: readonly (readonly [string, readonly Mutant[], Profile])[] = [
 ]
 
 describe.each(profiles)(`bugs planted in %s are found within ${seedsMax} seeds`, (_, mutants, profile) => {
-  it.each(named(mutants))('%s', { timeout: 120_000 }, async (_, mutant) => expectFound(mutant, profile))
+  it.each(named(mutants))('%s', async (_, mutant) => expectFound(mutant, profile))
 })

@@ -193,5 +193,5 @@ describe('compaction', () => {
       ),
       { numRuns: 40 },
     )
-  }, 60_000)
+  })
 })

@@ -128,7 +128,6 @@ describe('a crash at any write of a compaction', () => {
         checkAfter(env, witness, survival, `crash at change ${at}`)
       }
     },
-    60_000,
   )
 
   it('DISK-39: the same while other programs have files open', () => {
@@ -161,5 +160,5 @@ describe('a crash at any write of a compaction', () => {
         checkAfter(env, witness, 'some', `crash at change ${at}, then ${second} into the recovery`)
       }
     }
-  }, 60_000)
+  })
 })

@@ -193,7 +193,6 @@ describe('a replica that moves between directories', () => {
         checkAfter(env, witness, survival, `crash at change ${at}`)
       }
     },
-    60_000,
   )
 })
 

@@ -166,7 +166,7 @@ describe('a log compared with a naive model', () => {
       ),
       { numRuns: 60 },
     )
-  }, 60_000)
+  })
 })
 
 describe('look-ups by time', () => {

@@ -209,13 +209,13 @@ describe('a name in plain JSON', () => {
     expect(new Set(names).size).toBe(6_000)
     expect(names.filter(name => name in votes).length).toBeLessThan(10)
     expect(masker.state().fields).toEqual(['value.votes'])
-  }, 60_000)
+  })
 
   it('is one of too many in an object, so that the value becomes a placeholder', () => {
     const { output, report } = run(anonymize, [Object.fromEntries(times(100_001, n => [`zq${n}@`, 1]))])
     expect(report.warnings).toEqual(['t gets 1 placeholder, because the value has more than 100,000 names in one object.'])
     expect(output.includes('zq')).toBe(false)
-  }, 60_000)
+  })
 
   it('is listed with its decision, doubtful ones first', () => {
     const values = times(9, n => ({ kunde: n, ...(n === 8 && { ada: 1 }), seen: { [user(n)]: 1 } }))

@@ -27,7 +27,7 @@ describe('limits of groups', () => {
     expect((await now(at, Promise.all(joins))).every(({ error }) => error === 'MEMBER_ID_REQUIRED')).toBe(true)
     expect((await now(at, join(at, { apiVersion: 9 }))).error).toBe('GROUP_MAX_SIZE_REACHED')
     expect(await stateOf(at)).toBe('Empty')
-  }, 20_000)
+  })
 
   it('the metadata of a member is limited to what a record can hold', async () => {
     const at = await groupGround()
@@ -95,5 +95,5 @@ describe('limits of groups', () => {
     expect((await describeGroup(at)).state).toBe('Stable')
     expect(listed).toHaveBeenCalledTimes(1)
     expect(groupId).toBe('readers')
-  }, 30_000)
+  })
 })

@@ -171,5 +171,5 @@ describe('classic groups under random clients', () => {
       }),
       { numRuns: 60 },
     )
-  }, 30_000)
+  })
 })
