@@ -1,4 +1,4 @@
-import { FailureError } from '../contract/failure.ts'
+import type { FailureError } from '../contract/failure.ts'
 import { refused } from './failures.ts'
 
 /**
@@ -20,6 +20,3 @@ export interface ClusterReplaced {
 /** The error that ends work on the previous cluster. */
 export const stoppedByReplacement = ({ summary }: ClusterReplaced): FailureError =>
   refused(`Stopped because ${summary}.`, 'Start again from the beginning.', 'CLUSTER_REPLACED')
-
-export const isAbortedByReplacement = ({ reason }: AbortSignal): boolean =>
-  reason instanceof FailureError && reason.failure.reason === 'CLUSTER_REPLACED'

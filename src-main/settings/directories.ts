@@ -1,8 +1,10 @@
 // The location of the app's data directory, and the folders in it that imports use.
 import { posix, win32, join } from 'node:path'
 import { randomUUID } from 'node:crypto'
-import { readdir } from 'node:fs/promises'
-import { discardPath } from '../base/files/file-operations.ts'
+import { statSync } from 'node:fs'
+import { readdir, writeFile } from 'node:fs/promises'
+import { nodeDisk } from '../../broker-core/kafka/env/node/disk/disk.ts'
+import { discardPath, retryWhileLocked } from '../base/files/file-operations.ts'
 
 const toStagingRoot = (dataDirectory: string): string => join(dataDirectory, 'staging')
 
@@ -28,10 +30,30 @@ const toJournalFolder = (dataDirectory: string): string => join(dataDirectory, '
 export const newImportJournalPath = (dataDirectory: string): string =>
   join(toJournalFolder(dataDirectory), `${randomUUID()}.jsonl`)
 
-/** Call this before any import can start, so that every journal belongs to an interrupted import. */
-export async function listImportJournals(dataDirectory: string): Promise<string[]> {
-  const names = await readdir(toJournalFolder(dataDirectory)).catch(() => [])
-  return names.filter(name => /^[0-9a-f-]{36}\.jsonl$/.test(name)).map(name => join(toJournalFolder(dataDirectory), name))
+async function readJournalPaths(folder: string): Promise<string[]> {
+  const names = await readdir(folder)
+  return names.filter(name => /^[0-9a-f-]{36}\.jsonl$/.test(name)).map(name => join(folder, name))
+}
+
+/** Call this before any import can start, so that every journal belongs to an interrupted import. Never rejects. */
+export const listImportJournals = (dataDirectory: string): Promise<string[]> =>
+  readJournalPaths(toJournalFolder(dataDirectory)).catch(() => [])
+
+/** If this empty file exists, the cluster may have been reset or restored since the journal was created. */
+export const toReplacedMarkerPath = (journalPath: string): string => `${journalPath}.replaced`
+
+/**
+ * Keeps the recovery of unfinished imports from mistaking the next cluster's schemas and groups for their own. Call this after the
+ * brokers have stopped, and before their files are replaced. Rejects unless every journal has its marker.
+ */
+export async function writeReplacedMarkers(dataDirectory: string): Promise<void> {
+  const folder = toJournalFolder(dataDirectory)
+  const hasFolder = statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true
+  if (!hasFolder) return
+  for (const journalPath of await readJournalPaths(folder)) {
+    await retryWhileLocked(() => writeFile(toReplacedMarkerPath(journalPath), '', { mode: 0o600 }))
+    nodeDisk.syncDirectory(folder)
+  }
 }
 
 /**

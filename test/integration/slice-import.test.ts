@@ -16,7 +16,7 @@ import { stampOffsetAndEpoch } from '../../broker-core/kafka/records/batch-heade
 import { encodeTransactionMarker } from '../../broker-core/kafka/records/control-records.ts'
 import type { SliceContents, SlicedSchema } from '../../src-main/contract/slice-contents.ts'
 import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
-import { listImportJournals } from '../../src-main/settings/directories.ts'
+import { listImportJournals, toReplacedMarkerPath } from '../../src-main/settings/directories.ts'
 import { type ImportOptions, importSlice } from '../../src-main/transfer/slices/import/import-slice.ts'
 import { recoverImport } from '../../src-main/transfer/slices/import/recover-import.ts'
 import { registryClient, type RegistryClient } from '../../src-main/connections/registry/client.ts'
@@ -248,6 +248,14 @@ describe('the recovery of an interrupted import', () => {
     expect((await listGroups(client)).groups.map(it => it.groupId)).not.toContain('torn')
     expect(await registry.request('/subjects?deleted=true')).not.toContain('torn-value')
     expect(await registry.request('/mode/torn-value?defaultToGlobal=true')).toContain('READWRITE')
+  })
+
+  it('removes only its topic if the cluster has been replaced since', async () => {
+    const lines = await importedJournal('restored')
+    await closeAgain('restored')
+    writeFileSync(toReplacedMarkerPath(join(folder, 'interrupted.jsonl')), '')
+    expect(await recover(lines.slice(0, -1))).toEqual(['Removed topic restored. Import the slice again.'])
+    expect(await registry.request('/subjects')).toContain('restored-value')
   })
 
   it('opens a topic whose records had all arrived, and never removes one that is open or has another id', async () => {

@@ -1,4 +1,5 @@
 // A restore keeps the cluster's id and ports, so a client that is still retrying would not notice that its cluster has been replaced.
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { allowWrites } from '../../broker-core/client/write-guard.ts'
@@ -6,7 +7,7 @@ import { recoverImports } from '../../src-main/app/import-bundle.ts'
 import { newNotices } from '../../src-main/base/notices.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
 import { openRunTools } from '../../src-main/local-cluster/run-tools.ts'
-import { listImportJournals } from '../../src-main/settings/directories.ts'
+import { listImportJournals, newImportJournalPath } from '../../src-main/settings/directories.ts'
 import { ImportJournal } from '../../src-main/transfer/slices/import/import-journal.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { batchAt, topicOf, writeBundle } from '../helpers/made-slice.ts'
@@ -15,6 +16,7 @@ import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in
 
 const connection = 'local'
 const snapshot = { name: 'saved' }
+const schema = '"string"'
 const stopped = 'Stopped because the snapshot “saved” was restored.'
 
 async function startWorkbench({ hasRegistry = false } = {}): Promise<LocalWorkbench> {
@@ -94,7 +96,7 @@ it('a slice that is still being read is not imported into a restored cluster', a
 })
 
 /** Imports a slice, and runs `interrupt` when only its committed offsets are missing. */
-async function importWithInterruption(bench: LocalWorkbench, schema: string, interrupt: () => Promise<void>): Promise<void> {
+async function importWithInterruption(bench: LocalWorkbench, interrupt: () => Promise<void>): Promise<void> {
   const path = await writeBundle(
     join(bench.folder, 'test.bundle'),
     {
@@ -113,30 +115,44 @@ async function importWithInterruption(bench: LocalWorkbench, schema: string, int
   for await (const _ of bench.stream('slices.open', { path, names: {} }, new AbortController().signal));
 }
 
+/** Registers the same schema as the import, and checks that its recovery keeps it, and leaves no journal or unfinished topic. */
+async function expectRecoveryToKeepNewData(bench: LocalWorkbench): Promise<void> {
+  // The brokers are already running, so this only waits for the registry.
+  await bench.start()
+  const registry = registryClient({ url: bench.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
+  const register = () => registry.request('/subjects/imported-value/versions', { method: 'POST', body: { schema } })
+  await expect.poll(register).toContain('"id":1')
+  const notices = newNotices(Date.now, () => undefined)
+  await recoverImports(await listImportJournals(bench.folder), bench.host, bench.registryUrl, notices)
+
+  expect(await registry.request('/subjects')).toContain('imported-value')
+  expect(await readdir(join(bench.folder, 'imports'))).toEqual([])
+  await bench.caughtUp()
+  await expect(countRecords(bench, 'imported')).rejects.toThrow('There is no such topic')
+}
+
 it.for(['reset', 'earlier snapshot', 'snapshot of the import'])(
   'import recovery keeps the schemas of the new cluster: %s',
   async replacement => {
     const bench = await startWorkbench({ hasRegistry: true })
-    const schema = '"string"'
     if (replacement === 'earlier snapshot') await bench.call('snapshots.save', snapshot)
-    const importing = importWithInterruption(bench, schema, async () => {
+    const importing = importWithInterruption(bench, async () => {
       if (replacement === 'snapshot of the import') await bench.call('snapshots.save', snapshot)
       if (replacement === 'reset') await bench.host.reset()
       else await bench.call('snapshots.restore', snapshot)
     })
     await expect(importing).rejects.toThrow(/^Stopped because/)
-
-    // The brokers are already running, so this only waits for the registry.
-    await bench.start()
-    const registry = registryClient({ url: bench.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
-    const register = () => registry.request('/subjects/imported-value/versions', { method: 'POST', body: { schema } })
-    await expect.poll(register).toContain('"id":1')
-    const notices = newNotices(Date.now, () => undefined)
-    await recoverImports(await listImportJournals(bench.folder), bench.host, bench.registryUrl, notices)
-
-    expect(await registry.request('/subjects')).toContain('imported-value')
-    expect(await listImportJournals(bench.folder)).toEqual([])
-    await bench.caughtUp()
-    await expect(countRecords(bench, 'imported')).rejects.toThrow('There is no such topic')
+    await expectRecoveryToKeepNewData(bench)
   },
 )
+
+it.for(['reset', 'restore'])('import recovery keeps new schemas if its journal was left before the %s', async replacement => {
+  const bench = await startWorkbench({ hasRegistry: true })
+  await bench.call('snapshots.save', snapshot)
+  const journal = new ImportJournal(newImportJournalPath(bench.folder))
+  await journal.add({ kind: 'topic', name: 'imported' })
+  await journal.add({ kind: 'schema', subject: 'imported-value', version: 1, id: 1 })
+  if (replacement === 'reset') await bench.host.reset()
+  else await bench.call('snapshots.restore', snapshot)
+  await expectRecoveryToKeepNewData(bench)
+})

@@ -8,6 +8,7 @@ import { formatDirectories, parseInitialControllers } from '../../../broker-core
 import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { removePath } from '../../base/files/file-operations.ts'
+import { writeReplacedMarkers } from '../../settings/directories.ts'
 import { brokerDirectory, type ClusterShape, nodeProperties } from '../cluster-shape.ts'
 import { type DataDirectory, newIdentity } from './data-directory.ts'
 import { formatForNewLevels } from './directory-format.ts'
@@ -40,6 +41,7 @@ export async function resetAndFormatCluster(shape: ClusterShape, directory: Data
 /** Removes the files of every broker, and gives the cluster a new identity. No broker may be running. */
 export async function wipeDataDirectory(directory: DataDirectory): Promise<void> {
   directory.remember({ isResetting: true })
+  await writeReplacedMarkers(directory.path)
   const names = (await readdir(directory.path)).filter(name => /^broker-\d+$/.test(name))
   for (const name of names) await removePath(join(directory.path, name), { recursive: true })
   // The new cluster will have the latest feature levels, which may require a newer format version of `cluster.json`.

@@ -9,6 +9,7 @@ import { badInput, refused } from '../../base/failures.ts'
 import { discardPath, renamePath } from '../../base/files/file-operations.ts'
 import { describeCaseConflict, findCaseConflict } from '../../base/files/letter-case.ts'
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
+import { writeReplacedMarkers } from '../../settings/directories.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
 import type { ClusterFile, DataDirectory } from '../data/data-directory.ts'
 import type { IsPortFree } from '../port-choice.ts'
@@ -134,6 +135,7 @@ export class SnapshotStore {
     await carryOverMetadata(stagedFolder, this.#path, builtInUsers)
     // The automatic snapshot gets its description first. The swap then moves the current files into it.
     await this.#writeDescriptionFiles(automaticFolder, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
+    await writeReplacedMarkers(this.#path)
     await swapBrokers(this.#path, this.#directory.file, restoredClusterFile, onReplaced)
     // The swap has rewritten `cluster.json`, so update the cached content.
     this.#directory.adopt(restoredClusterFile)

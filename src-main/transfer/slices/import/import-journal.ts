@@ -4,7 +4,7 @@ import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { writingTo } from '../../../base/files/file-errors.ts'
-import { replaceFile, retryWhileLocked } from '../../../base/files/file-operations.ts'
+import { retryWhileLocked } from '../../../base/files/file-operations.ts'
 
 const journalFormat = 1
 
@@ -28,8 +28,6 @@ const importStep = z.discriminatedUnion('kind', [
 
 export type ImportStep = z.output<typeof importStep>
 
-const toLine = (step: ImportStep): string => `${JSON.stringify({ format: journalFormat, ...step })}\n`
-
 /** A write-ahead journal with one line per import step, so that the next start can clean up after a crash. */
 export class ImportJournal {
   readonly path: string
@@ -43,19 +41,10 @@ export class ImportJournal {
   async add(step: ImportStep): Promise<void> {
     await writingTo(this.path, async () => {
       if (this.steps.length === 0) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 })
-      await retryWhileLocked(() => appendFile(this.path, toLine(step), { mode: 0o600 }))
+      const line = `${JSON.stringify({ format: journalFormat, ...step })}\n`
+      await retryWhileLocked(() => appendFile(this.path, line, { mode: 0o600 }))
     })
     this.steps.push(step)
-  }
-
-  /**
-   * Removes the schemas and groups from the file, for when the cluster has been replaced: those of the new cluster may have the same
-   * names and ids. If a snapshot brings back the unfinished import, its schemas and groups are therefore kept too. The other steps
-   * are safe to replay, because they affect only topics that are still closed and subjects that are still in IMPORT mode.
-   */
-  async forgetSchemasAndGroups(): Promise<void> {
-    const remaining = this.steps.filter(({ kind }) => kind !== 'schema' && kind !== 'group')
-    if (remaining.length < this.steps.length) await replaceFile(this.path, remaining.map(toLine).join(''))
   }
 }
 

@@ -4,7 +4,6 @@
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { createTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { isAbortedByReplacement } from '../../../base/cluster-replaced.ts'
 import { toClientError, cancelled } from '../../../base/failures.ts'
 import { discardPath, removePath } from '../../../base/files/file-operations.ts'
 import type { SliceContents } from '../../../contract/slice-contents.ts'
@@ -99,16 +98,6 @@ class SliceImport {
 
   /** Rolls back the import. If that fails too, the journal is left for the next start. */
   async undo(): Promise<void> {
-    try {
-      await this.#rollBack()
-    } catch (error) {
-      // A reset or a restore closes the client, which fails the rollback. Part of the journal then no longer applies.
-      if (isAbortedByReplacement(this.#signal)) await this.#journal.forgetSchemasAndGroups()
-      throw error
-    }
-  }
-
-  async #rollBack(): Promise<void> {
     const { client, registry } = this.#target
     const { path, steps } = this.#journal
     // Once the topics are being opened to producers, they may hold new records and must not be deleted.

@@ -1,5 +1,6 @@
 // Cleans up after a crash during the import of a slice (an extract of another cluster). An import notes each step in a journal file,
 // and keeps its topics closed to producers (`max.message.bytes=0`). After the last record, it notes an `open` step and opens them.
+import { existsSync } from 'node:fs'
 import { z } from 'zod'
 import { describeTopics, deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -10,10 +11,11 @@ import { deleteGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { shareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import { toClientError } from '../../../base/failures.ts'
-import { removePath } from '../../../base/files/file-operations.ts'
+import { discardPath, removePath } from '../../../base/files/file-operations.ts'
 import { deleteSchemas } from '../../../connections/registry/changes.ts'
 import type { RegistryClient } from '../../../connections/registry/client.ts'
 import { subjectPath } from '../../../connections/registry/subjects.ts'
+import { toReplacedMarkerPath } from '../../../settings/directories.ts'
 import { modePath, restoreMode, unlessMissing } from './import-schemas.ts'
 
 interface ImportTarget {
@@ -27,15 +29,32 @@ interface ImportTarget {
  * the journal is kept until nothing remains to be done.
  */
 export async function recoverImport(journalPath: string, target: ImportTarget): Promise<string[]> {
-  const steps = await readImportJournal(journalPath)
+  const steps = await readApplicableSteps(journalPath)
   const topics = await classifyTopics(target.client, steps)
   const [openStep] = stepsOfKind(steps, 'open')
   if (openStep === undefined) return await rollBackImport(journalPath, target, steps, topics)
   // All records had been imported, so it only remains to open the topics that are still closed.
   const closedTopics = openStep.topics.filter(({ name }) => topics.unfinished.includes(name))
   for (const { name, settings } of closedTopics) await openToProducers(target.client, name, settings)
-  await removePath(journalPath)
+  await removeJournal(journalPath)
   return closedTopics.map(({ name }) => `All records of ${name} had arrived, so the topic is now open to producers.`)
+}
+
+/**
+ * Leaves out the schemas and groups if the cluster has been replaced, because those of the new cluster may have the same names and ids.
+ * If a snapshot brings back the unfinished import, its schemas and groups are therefore kept too. The other steps still apply, because
+ * they affect only topics that are still closed and subjects that are still in IMPORT mode.
+ */
+async function readApplicableSteps(journalPath: string): Promise<ImportStep[]> {
+  const steps = await readImportJournal(journalPath)
+  const isClusterReplaced = existsSync(toReplacedMarkerPath(journalPath))
+  return isClusterReplaced ? steps.filter(({ kind }) => kind !== 'schema' && kind !== 'group') : steps
+}
+
+/** The marker is removed last, so that a crash cannot leave the journal without it. */
+async function removeJournal(journalPath: string): Promise<void> {
+  await removePath(journalPath)
+  await discardPath(toReplacedMarkerPath(journalPath))
 }
 
 /** Removes the topics, groups and schemas that the import has created, as far as nobody is using them. Returns log messages. */
@@ -57,7 +76,7 @@ async function rollBackImport(
   // cannot be undone yet, so the journal is kept for a later start.
   const hasChangedRegistry = stepsOfKind(steps, 'mode').length > 0
   const isRegistryCleanupPending = hasChangedRegistry && registry === undefined
-  if (!isRegistryCleanupPending) await removePath(journalPath)
+  if (!isRegistryCleanupPending) await removeJournal(journalPath)
   const removed = [
     ...describeNames('topic', topics.unfinished),
     ...describeNames('group', removedGroups),
