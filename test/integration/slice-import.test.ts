@@ -258,6 +258,24 @@ describe('the recovery of an interrupted import', () => {
     expect(await registry.request('/subjects')).toContain('restored-value')
   })
 
+  it.each([
+    { name: 'same_cluster', isReplaced: false },
+    { name: 'replaced_cluster', isReplaced: true },
+  ])('announces without a registry only the removal of schemas that a later start makes: $name', async ({ name, isReplaced }) => {
+    const lines = await importedJournal(name)
+    await closeAgain(name)
+    const path = join(folder, `interrupted-${name}.jsonl`)
+    writeFileSync(path, lines.slice(0, -1).join(''))
+    if (isReplaced) writeFileSync(toReplacedMarkerPath(path), '')
+    const messages = await recoverImport(path, { client, registry: undefined })
+    expect(messages.includes('Its schemas will be removed at the next start with a schema registry.')).toBe(!isReplaced)
+    await isGone(name)
+    await local.caughtUp()
+    await recoverImport(path, { client, registry })
+    const subjects = await registry.request('/subjects')
+    expect(subjects.includes(`${name}-value`)).toBe(isReplaced)
+  })
+
   it('opens a topic whose records had all arrived, and never removes one that is open or has another id', async () => {
     const lines = await importedJournal('arrived')
     const unfinished = lines.slice(0, -1)

@@ -83,9 +83,10 @@ async function rollBackImport(
     ...describeNames('new schema versions of subject', cleanedSubjects),
   ]
   if (removed.length === 0) return []
+  const isSchemaRemovalPending = isRegistryCleanupPending && stepsOfKind(steps, 'schema').length > 0
   return [
     `Removed ${removed.join('; ')}. Import the slice again.`,
-    ...(isRegistryCleanupPending ? ['Its schemas will be removed at the next start with a schema registry.'] : []),
+    ...(isSchemaRemovalPending ? ['Its schemas will be removed at the next start with a schema registry.'] : []),
   ]
 }
 
