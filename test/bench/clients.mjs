@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { findLibrdkafka, findPlatformaticKafka } from '../setup/requirements.mjs'
-import { createTopics } from './load.mjs'
-import { measureColumns } from './measure.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { measureColumns } from '../helpers/benchmarks/measure.mjs'
 
 /** A consumer's clock starts after its first batch, which has up to 10,000 records. */
 const minimumRecords = 50_000

@@ -1,6 +1,6 @@
 // `brokerbench compare` on two topics of orders, in each format.
 import { measureCommand, startWithRegistry } from './command.mjs'
-import { measureColumns } from './measure.mjs'
+import { measureColumns } from '../helpers/benchmarks/measure.mjs'
 import { createOrder, fillOrders, formats } from './orders.mjs'
 
 export const caption = 'compares two topics of 500,000 orders by `--link id`.'

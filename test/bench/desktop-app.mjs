@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 import { WebSocket } from 'ws'
-import { observeProcesses, readPrivateMb, readProc, readProportionalMb } from './cluster.mjs'
+import { observeProcesses, readPrivateMb, readProc, readProportionalMb } from '../helpers/benchmarks/cluster.mjs'
 
 const withinMs = 120_000
 

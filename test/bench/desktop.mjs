@@ -7,7 +7,7 @@ import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
 import { findDisplay } from '../setup/requirements.mjs'
 import { startDisplay } from '../setup/suites.mjs'
 import { startApp, startBlankApp } from './desktop-app.mjs'
-import { findMedians, repeat } from './measure.mjs'
+import { findMedians, repeat } from '../helpers/benchmarks/measure.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
 /** V8 returns the garbage of the start when a thread has become quiet, or after 100 s. The blank app has none. */

@@ -1,8 +1,8 @@
 // What a producer notices when a leader is killed or stopped. Each broker has its own process.
 import { setTimeout as wait } from 'node:timers/promises'
 import { measurePauseMs } from './generator.mjs'
-import { createTopics, withAdmin } from './load.mjs'
-import { timeMs, waitUntil } from './measure.mjs'
+import { createTopics, withAdmin } from '../helpers/benchmarks/load.mjs'
+import { timeMs, waitUntil } from '../helpers/benchmarks/measure.mjs'
 
 export const caption = 'uses newly started brokers.'
 export const prepare = run => run.startCluster({ isSeparate: true })

@@ -1,8 +1,8 @@
 // Consumer groups and transactions on three brokers, with `brokerbench/client`.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { createTopics } from './load.mjs'
-import { measureRate, median, repeat, timeMs } from './measure.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { measureRate, median, repeat, timeMs } from '../helpers/benchmarks/measure.mjs'
 import { createEncoder, createOrder, fillOrders } from './orders.mjs'
 
 export const parts = { join: joinGroups, transactions }

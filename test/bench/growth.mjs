@@ -1,8 +1,8 @@
 // What an idle cluster costs, empty and with very many topics. Each part has a new cluster.
 import { join } from 'node:path'
-import { startOurs } from './cluster.mjs'
-import { createTopics } from './load.mjs'
-import { measureCpuPercent, measureIdle, repeat, timeMs, waitUntil } from './measure.mjs'
+import { startOurs } from '../helpers/benchmarks/cluster.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { measureCpuPercent, measureIdle, repeat, timeMs, waitUntil } from '../helpers/benchmarks/measure.mjs'
 
 export const caption = 'gives each topic one partition and three replicas.'
 export const parts = { empty, topics }

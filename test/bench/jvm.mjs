@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { version } from '../../packaging/runtime/runtime.mjs'
 import { fail } from '../../src-main/setup/steps.mjs'
-import { fetchJars } from '../interop/java/kafka-jars.mjs'
-import { measureColumns } from './measure.mjs'
+import { fetchJars } from '../helpers/clients/kafka-jars.mjs'
+import { measureColumns } from '../helpers/benchmarks/measure.mjs'
 
 export const caption = 'needs `npm run package:jvm`. It uses one broker and Spring for Apache Kafka 4.0.'
 export const parts = { fixtures }

@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { chromium } from 'playwright-core'
-import { median } from './measure.mjs'
+import { median } from '../helpers/benchmarks/measure.mjs'
 
 export { prepare } from './desktop.mjs'
 export const caption = 'shows the sample shop in *Live*.'

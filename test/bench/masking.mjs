@@ -1,7 +1,7 @@
 // `brokerbench slice` with more and more fields masked, in each format.
 import { join } from 'node:path'
 import { measureCommand, startWithRegistry } from './command.mjs'
-import { measureColumns } from './measure.mjs'
+import { measureColumns } from '../helpers/benchmarks/measure.mjs'
 import { fillOrders, formats } from './orders.mjs'
 
 export const caption = 'slices orders, in records/s. Masking uses one core, and caches the pseudonyms of repeated values.'

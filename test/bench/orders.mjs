@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import avro from 'avsc'
 import protobuf from 'protobufjs'
-import { createTopics } from './load.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
 
 /** @typedef {'JSON' | 'Avro' | 'Protobuf'} Format */
 

@@ -4,9 +4,9 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { findLibrdkafka } from '../setup/requirements.mjs'
-import { importHelper } from './build-tool.mjs'
-import { startProgram } from './cluster.mjs'
-import { timeMs } from './measure.mjs'
+import { importHelper } from '../helpers/project/build-tool.mjs'
+import { startProgram } from '../helpers/benchmarks/cluster.mjs'
+import { timeMs } from '../helpers/benchmarks/measure.mjs'
 import { openSlowLink } from './slow-link.mjs'
 
 export const caption =
@@ -28,7 +28,7 @@ export async function prepare(run) {
 }
 
 async function startApp(run, { bootstrap, samples }, route) {
-  const { connectWorkbench } = await importHelper(run, 'workbench-call.ts')
+  const { connectWorkbench } = await importHelper(run, 'app/workbench-call.ts')
   const app = await startProgram('open', [bootstrap, '--data', mkdtempSync(join(run.scratch, 'app-')), '--ui-port', '0'])
   run.defer(app.stop)
   const calls = await connectWorkbench(app.workbench)

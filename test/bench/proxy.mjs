@@ -1,8 +1,8 @@
 // Latency and throughput through `brokerbench proxy`, beside a direct connection to the same cluster.
-import { startProgram } from './cluster.mjs'
+import { startProgram } from '../helpers/benchmarks/cluster.mjs'
 import { measureConsume, measureLatency, measureProduce } from './generator.mjs'
-import { promptDeletion, withTopic } from './load.mjs'
-import { measureColumns } from './measure.mjs'
+import { promptDeletion, withTopic } from '../helpers/benchmarks/load.mjs'
+import { measureColumns } from '../helpers/benchmarks/measure.mjs'
 
 export const caption = 'uses uncompressed JSON orders.'
 export const parts = { traffic }

@@ -1,7 +1,7 @@
 // Builds and installs the wheel, and times its pytest fixture.
 import { execFileSync } from 'node:child_process'
-import { installWheel } from '../python/installed-wheel.mjs'
-import { findMedians, repeat } from './measure.mjs'
+import { installWheel } from '../helpers/releases/installed-wheel.mjs'
+import { findMedians, repeat } from '../helpers/benchmarks/measure.mjs'
 
 export const prepare = run => installWheel(run.scratch, text => process.stdout.write(`${text}\n`))
 export const parts = { fixture }

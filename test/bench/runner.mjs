@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { fail, projectFolder } from '../../src-main/setup/steps.mjs'
-import { buildTool } from './build-tool.mjs'
-import { startKafka, startOurs, startOurProcesses } from './cluster.mjs'
-import { idleLimitPercent, watchOtherLoad } from './other-load.mjs'
-import { formatTable, replaceSection } from './tables.mjs'
+import { buildTool } from '../helpers/project/build-tool.mjs'
+import { startKafka, startOurs, startOurProcesses } from '../helpers/benchmarks/cluster.mjs'
+import { idleLimitPercent, watchOtherLoad } from '../helpers/benchmarks/other-load.mjs'
+import { formatTable, replaceSection } from '../helpers/benchmarks/tables.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
 const page = 'docs/reference/performance.md'
@@ -74,7 +74,7 @@ function listSides(options) {
   return sides
 }
 
-/** @returns {import('./benchmark.d.ts').Run} */
+/** @returns {import('../helpers/benchmarks/benchmark.d.ts').Run} */
 function createRun({ isKafka, checkout }, options, scratch) {
   const defer = work => void cleanUps.push(work)
   const scale = (size, minimum = 1) => Math.max(minimum, Math.round(size * (options.scale ?? 1)))

@@ -7,11 +7,11 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pathToFileURL } from 'node:url'
 import { callStream } from './bridge.mjs'
-import { importHelper } from './build-tool.mjs'
-import { startOurs } from './cluster.mjs'
+import { importHelper } from '../helpers/project/build-tool.mjs'
+import { startOurs } from '../helpers/benchmarks/cluster.mjs'
 import { hardTopics } from './hard-topics.mjs'
-import { createTopics } from './load.mjs'
-import { findMedians, repeat, timeMs } from './measure.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { findMedians, repeat, timeMs } from '../helpers/benchmarks/measure.mjs'
 import { createEncoder, createOrder, formats, needleInterval, registrations } from './orders.mjs'
 import { openSlowLink } from './slow-link.mjs'
 
@@ -381,7 +381,7 @@ async function measureCoordinator(run, cluster) {
 async function measureUnsplitScans(run, cluster) {
   const small = await fillOrderTopic(run, cluster, 'Avro', run.scale(10_000))
   const large = await fillOrderTopic(run, cluster, 'Avro')
-  const { connectWorkbench } = await importHelper(run, 'workbench-call.ts')
+  const { connectWorkbench } = await importHelper(run, 'app/workbench-call.ts')
   const calls = await connectWorkbench(cluster.workbench)
   run.defer(() => calls.close())
   const { mappings } = await openSlowLink(run, cluster.bootstrap)

@@ -1,5 +1,5 @@
 // A topic with millions of records in the UI: the newest ones, seeks into the middle, and scans.
-import { median, repeat } from './measure.mjs'
+import { median, repeat } from '../helpers/benchmarks/measure.mjs'
 import { fillOrders, formatOrderId, formats } from './orders.mjs'
 import { choosePosition, isKeyShown, largeTopic, openPositions, prepareApp, startAt } from './ui/app.mjs'
 import { shownAfter } from './ui/browser.mjs'

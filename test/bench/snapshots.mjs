@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { measureProduce } from './generator.mjs'
-import { findMedians, repeat, timeMs } from './measure.mjs'
+import { findMedians, repeat, timeMs } from '../helpers/benchmarks/measure.mjs'
 
 export const caption = 'uses three brokers with 10 GB in all.'
 export const parts = { large }

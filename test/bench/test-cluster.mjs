@@ -1,7 +1,7 @@
 // How soon a test cluster is usable. Every round is a new process, as in a test suite.
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { findMedians, repeat } from './measure.mjs'
+import { findMedians, repeat } from '../helpers/benchmarks/measure.mjs'
 
 export const caption = 'starts one broker.'
 export const parts = { start }

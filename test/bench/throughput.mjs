@@ -1,8 +1,8 @@
 // Three brokers with acks=all and replication factor 3: single records, and batches with and without compression.
-import { readCompilerCpuSeconds } from './cluster.mjs'
+import { readCompilerCpuSeconds } from '../helpers/benchmarks/cluster.mjs'
 import { measureConsume, measureLatency, measureProduce } from './generator.mjs'
-import { createTopics } from './load.mjs'
-import { median, repeat } from './measure.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { median, repeat } from '../helpers/benchmarks/measure.mjs'
 
 export const caption =
   'uses librdkafka, `acks=all` and three replicas. Kafka is warmed up with the same load for at least a minute.'

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { callStream } from './bridge.mjs'
-import { createTopics } from './load.mjs'
-import { measureColumns, measureIdle, timeMs } from './measure.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { measureColumns, measureIdle, timeMs } from '../helpers/benchmarks/measure.mjs'
 import { createOrder } from './orders.mjs'
 
 const ordersPerTopic = 400

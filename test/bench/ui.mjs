@@ -1,7 +1,7 @@
 // The pages of the UI with much data, in a real Chromium.
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { median, repeat } from './measure.mjs'
+import { median, repeat } from '../helpers/benchmarks/measure.mjs'
 import { fillOrders } from './orders.mjs'
 import { isKeyShown, largeTopic, openTopic, prepareApp } from './ui/app.mjs'
 import { measureFrameRate, shownAfter, withPage } from './ui/browser.mjs'

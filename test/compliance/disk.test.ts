@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Disk, DiskFile } from '../../broker-core/kafka/env/disk.ts'
-import { faultyDisk } from '../helpers/faulty/disk.ts'
+import { faultyDisk } from '../helpers/fakes/faulty-disk.ts'
 import { nodeDisk } from '../../broker-core/kafka/env/node/disk/disk.ts'
-import { SimulatedDisk } from '../simulation/sim-disk.ts'
-import { seededRandom } from '../simulation/sim-random.ts'
+import { SimulatedDisk } from '../helpers/simulation/sim-disk.ts'
+import { seededRandom } from '../helpers/simulation/sim-random.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'disk-'))
 afterAll(() => rmSync(root, { recursive: true, force: true }))

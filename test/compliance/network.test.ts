@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { nodeNetwork } from '../../broker-core/kafka/env/node/network/network.ts'
 import type { Network, NetworkError, Socket } from '../../broker-core/kafka/env/network.ts'
-import { createSimWorld } from '../simulation/sim-env.ts'
-import { noDisk } from './no-disk.ts'
+import { createSimWorld } from '../helpers/simulation/sim-env.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 
-interface Ground {
+interface Fixture {
   readonly near: Network
   readonly far: Network
   /** Lets time pass until the condition is true. */
@@ -13,7 +13,7 @@ interface Ground {
   settled<T>(promise: Promise<T>): Promise<T>
 }
 
-function nodeGround(): Ground {
+function createNodeFixture(): Fixture {
   return {
     near: nodeNetwork,
     far: nodeNetwork,
@@ -24,7 +24,7 @@ function nodeGround(): Ground {
   }
 }
 
-function simGround(): Ground {
+function createSimFixture(): Fixture {
   const world = createSimWorld(1)
   const near = world.start({ name: 'near', disk: noDisk })
   const far = world.start({ name: 'far', disk: noDisk })
@@ -67,24 +67,26 @@ function watch(socket: Socket): Side {
   return side
 }
 
-async function pair(ground: Ground) {
+async function pair(fixture: Fixture) {
   const accepted: Side[] = []
-  const listener = await ground.settled(ground.far.listen({ host: '127.0.0.1', port: 0 }, socket => accepted.push(watch(socket))))
+  const listener = await fixture.settled(
+    fixture.far.listen({ host: '127.0.0.1', port: 0 }, socket => accepted.push(watch(socket))),
+  )
   const endpoint = { host: '127.0.0.1', port: listener.port }
-  const client = watch(await ground.settled(ground.near.connect(endpoint, { timeoutMs: 50_000 })))
-  await ground.until(() => accepted.length === 1)
+  const client = watch(await fixture.settled(fixture.near.connect(endpoint, { timeoutMs: 50_000 })))
+  await fixture.until(() => accepted.length === 1)
   return { client, server: accepted[0] as Side, listener, endpoint }
 }
 
 const text = (value: string) => Buffer.from(value)
 
-for (const [name, ground] of [
-  ['node', () => nodeGround()],
-  ['simulated', simGround],
+for (const [name, fixture] of [
+  ['node', () => createNodeFixture()],
+  ['simulated', createSimFixture],
 ] as const) {
   describe(`Network: ${name}`, () => {
     it('carries bytes in both directions, in order, whatever the chunks', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server, listener } = await pair(world)
       client.socket.write([text('one '), text(''), text('two ')])
       client.socket.write([text('three')])
@@ -98,7 +100,7 @@ for (const [name, ground] of [
     })
 
     it('bytes belong to the receiver: changing them does not reach the sender', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server } = await pair(world)
       const sent = text('mine')
       client.socket.write([sent])
@@ -110,7 +112,7 @@ for (const [name, ground] of [
     })
 
     it('a chunk may be overwritten as soon as it counts as sent, also behind a reader that pauses', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server } = await pair(world)
       server.socket.pause()
       const chunks = [1, 2, 3].map(mark => Buffer.alloc(3_000_000, mark))
@@ -123,7 +125,7 @@ for (const [name, ground] of [
     })
 
     it('end sends what is queued and then closes both sides without an error', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server } = await pair(world)
       client.socket.write([Buffer.alloc(3_000_000, 7)])
       client.socket.end()
@@ -134,7 +136,7 @@ for (const [name, ground] of [
     })
 
     it('destroy closes at once, and reports it to its own side without an error', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server } = await pair(world)
       client.socket.destroy()
       client.socket.destroy()
@@ -145,7 +147,7 @@ for (const [name, ground] of [
     })
 
     it('a paused reader slows the writer; drained is called once it reads again, and nothing is lost', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server } = await pair(world)
       server.socket.pause()
       const chunk = Buffer.alloc(64 * 1024, 1)
@@ -165,7 +167,7 @@ for (const [name, ground] of [
     })
 
     it('a port in use is refused, and free again after close; open sockets stay', async () => {
-      const world = ground()
+      const world = fixture()
       const { client, server, listener, endpoint } = await pair(world)
       await expect(world.settled(world.far.listen(endpoint, () => {}))).rejects.toMatchObject({
         name: 'NetworkError',
@@ -183,7 +185,7 @@ for (const [name, ground] of [
     })
 
     it('bytes that arrive before the handlers are set in the same turn are not lost', async () => {
-      const world = ground()
+      const world = fixture()
       const listener = await world.settled(
         world.far.listen({ host: '127.0.0.1', port: 0 }, socket => {
           watch(socket)

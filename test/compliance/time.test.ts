@@ -3,15 +3,15 @@ import type { Clock, Timers } from '../../broker-core/kafka/env/clock.ts'
 import { nodeClock } from '../../broker-core/kafka/env/node/clock.ts'
 import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
-import { createSimProcess, createSimTime, simClock, simTimers } from '../simulation/sim-clock.ts'
+import { createSimProcess, createSimTime, simClock, simTimers } from '../helpers/simulation/sim-clock.ts'
 
-interface Ground {
+interface Fixture {
   readonly clock: Clock
   readonly timers: Timers
   until(condition: () => boolean): Promise<void>
 }
 
-function nodeGround(): Ground {
+function createNodeFixture(): Fixture {
   return {
     clock: nodeClock,
     timers: nodeTimers,
@@ -21,7 +21,7 @@ function nodeGround(): Ground {
   }
 }
 
-function simGround(): Ground {
+function createSimFixture(): Fixture {
   const time = createSimTime()
   return {
     clock: simClock(time),
@@ -32,14 +32,14 @@ function simGround(): Ground {
   }
 }
 
-for (const [name, ground] of [
-  ['node', nodeGround],
-  ['shared', () => ({ ...nodeGround(), timers: sharedTimers })],
-  ['simulated', simGround],
+for (const [name, fixture] of [
+  ['node', createNodeFixture],
+  ['shared', () => ({ ...createNodeFixture(), timers: sharedTimers })],
+  ['simulated', createSimFixture],
 ] as const) {
   describe(`Clock and Timers: ${name}`, () => {
     it('a timer fires once, not before its delay by the monotonic clock', async () => {
-      const { clock, timers, until } = ground()
+      const { clock, timers, until } = fixture()
       for (const delayMs of [0, 1, 2.5, 10.2, 20]) {
         const startMs = clock.monotonicMs()
         let fired = 0
@@ -51,7 +51,7 @@ for (const [name, ground] of [
     })
 
     it('timers fire in the order of their delays; a cancelled one never does, and cancelling again does nothing', async () => {
-      const { timers, until } = ground()
+      const { timers, until } = fixture()
       const fired: string[] = []
       timers.after(30, () => fired.push('late'))
       timers.after(5, () => fired.push('early'))
@@ -63,7 +63,7 @@ for (const [name, ground] of [
     })
 
     it('of many timers, those that were not cancelled fire once each, with equal delays in the order in which they were set', async () => {
-      const { timers, until } = ground()
+      const { timers, until } = fixture()
       const delayOf = (id: number) => (id * 7919) % 23
       const fired: number[] = []
       const cancels = Array.from({ length: 600 }, (_, id) => timers.after(delayOf(id), () => fired.push(id)))
@@ -76,7 +76,7 @@ for (const [name, ground] of [
     })
 
     it('the promises of a timer run before the next timer', async () => {
-      const { timers, until } = ground()
+      const { timers, until } = fixture()
       const order: string[] = []
       timers.after(1, () => void Promise.resolve().then(async () => order.push(await Promise.resolve('promise'))))
       timers.after(2, () => order.push('next'))
@@ -86,7 +86,7 @@ for (const [name, ground] of [
     })
 
     it('soon runs after the current turn and its promises, and can be cancelled', async () => {
-      const { timers, until } = ground()
+      const { timers, until } = fixture()
       const order: string[] = []
       timers.soon(() => order.push('soon'))
       timers.soon(() => order.push('never'))()
@@ -97,7 +97,7 @@ for (const [name, ground] of [
     })
 
     it('the wall clock counts whole milliseconds since 1970', () => {
-      const { clock } = ground()
+      const { clock } = fixture()
       expect(Number.isInteger(clock.nowMs())).toBe(true)
       expect(clock.nowMs()).toBeGreaterThan(Date.UTC(2025, 0))
     })

@@ -9,7 +9,7 @@ import type { Route } from '../../src-renderer/navigation/pages.ts'
 import { findActiveRoute } from '../../src-renderer/navigation/tabs.ts'
 import { Menu } from '../../src-renderer/widgets/controls/menu.tsx'
 import { failWith } from './harness/fake-bridge.ts'
-import { buildFinding } from './harness/findings.ts'
+import { buildFinding } from '../helpers/data/findings.ts'
 import { renderComponent } from './harness/render.tsx'
 
 const route = { kind: 'group', connection: 'local', group: 'billing' } as const

@@ -7,7 +7,7 @@ import { FindingNotes } from '../../src-renderer/common/monitoring/finding-notes
 import { FindingBadge } from '../../src-renderer/features/applications/application-findings.tsx'
 import { buildFindingSpans, findDepartureCause } from '../../src-renderer/features/groups/finding-lifetimes.ts'
 import { ClientFindings } from '../../src-renderer/features/requests/client-findings.tsx'
-import { buildFinding } from './harness/findings.ts'
+import { buildFinding } from '../helpers/data/findings.ts'
 import { renderComponent } from './harness/render.tsx'
 
 it.each<[Partial<Finding>, RegExp]>([

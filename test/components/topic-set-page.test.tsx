@@ -6,7 +6,7 @@ import { createGap } from '../../src-main/shared/gaps.ts'
 import { MessagesView } from '../../src-renderer/features/messages/messages-view.tsx'
 import { saveUiState } from '../../src-renderer/preferences/preferences.ts'
 import { discardState, TabScopeContext } from '../../src-renderer/tab-state/tab-state.ts'
-import { row } from '../unit/renderer/messages/row-fixtures.ts'
+import { row } from '../helpers/data/record-rows.ts'
 import { localConnection } from './harness/connections.ts'
 import { renderComponent } from './harness/render.tsx'
 

@@ -9,7 +9,7 @@ import { bridge as client, connectBridge, reloadConnection } from '../../src-ren
 import { queryClient } from '../../src-renderer/bridge/call-cache.ts'
 import { type CallState, useCall } from '../../src-renderer/bridge/use-call.ts'
 import { useConnections } from '../../src-renderer/common/cluster/connections.ts'
-import { ManualTime } from '../helpers/manual-time.ts'
+import { ManualTime } from '../helpers/waiting/manual-time.ts'
 import { foreignConnection, localConnection } from './harness/connections.ts'
 import { failWith, neverRespond, type Responses } from './harness/fake-bridge.ts'
 import { renderComponent } from './harness/render.tsx'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { bulk } from '../helpers/bulk.ts'
+import { bulk } from '../helpers/project/bulk.ts'
 import { recordingNames } from './application.ts'
 import { brokenApplications } from './broken.ts'
 import { healthyApplications } from './healthy.ts'

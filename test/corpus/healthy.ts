@@ -1,6 +1,6 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePortRun } from '../helpers/free-ports.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
 import type { Application } from './application.ts'
 import type { Instance, Session } from './recorder/session.ts'
 

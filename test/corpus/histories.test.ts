@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { once } from '../../src-main/base/once.ts'
-import { bulk } from '../helpers/bulk.ts'
+import { bulk } from '../helpers/project/bulk.ts'
 import { describeHeadline, isUnknownRare, judgeHistories } from './history-judge.ts'
 import { readRecording, storedRecordings } from './recording.ts'
 import { replay } from './replay/replay.ts'

@@ -14,7 +14,7 @@ import { listTransactions } from '../../broker-core/kafka/protocol/messages/66-l
 import { consumerGroupDescribe } from '../../broker-core/kafka/protocol/messages/69-consumer-group-describe.ts'
 import type { ResponseOf } from '../../broker-core/kafka/protocol/api.ts'
 import type { ConnectionEnd } from '../../broker-core/kafka/wire/inbound-connection.ts'
-import { projectFolder } from '../tidy/source-files.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
 
 /** The parts of the cluster state. Each is stored as a response of this API and version. */
 export const stateParts = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { bulk } from '../helpers/bulk.ts'
+import { bulk } from '../helpers/project/bulk.ts'
 import { episodes, quietRestarts } from './episodes.ts'
 import { readRecording, storedRecordings } from './recording.ts'
 import { replayTimeline } from './replay/timeline.ts'

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { createFolder, damages, findTopic, startClusterIn } from '../helpers/damaged-cluster.ts'
-import { createTopic } from '../helpers/broker-conversation.ts'
-import { checkUnreadable, fileKindNames, harmNames, harms } from '../helpers/unreadable-files.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { createFolder, damages, findTopic, startClusterIn } from '../helpers/clusters/damaged-cluster.ts'
+import { createTopic } from '../helpers/clients/broker-requests.ts'
+import { checkUnreadable, fileKindNames, harmNames, harms } from '../helpers/checks/unreadable-files.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 // The brokers take turns, so that each kind of file is damaged on each of them. `integration/lost-files.test.ts` runs a few rows.
 describe.each(['stop', 'kill'] as const)('after a %s', ending => {

@@ -4,7 +4,7 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { streamsGroupHeartbeat } from '../../broker-core/kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import { streamsGroupTopologyDescriptionUpdate } from '../../broker-core/kafka/protocol/messages/93-streams-group-topology-description-update.ts'
-import { createTestKafka, createTopics } from './kafka-client.ts'
+import { createTestKafka, createTopics } from '../helpers/clients/kafkajs-client.ts'
 
 export const streamsGroup = 'shop'
 const memberId = 'AAAAAAAAAAAAAAAAAAAAAQ'

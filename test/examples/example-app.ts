@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { defaultDataDirectory } from '../../src-main/settings/directories.ts'
-import { projectFolder, startServe } from '../helpers/serve-process.ts'
+import { projectFolder, startServe } from '../helpers/app/serve-process.ts'
 import { startSampleShop } from './sample-shop.ts'
 
 export interface ExampleApp {

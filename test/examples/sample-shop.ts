@@ -2,10 +2,10 @@ import { vi } from 'vitest'
 import { committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import type { ServeProcess } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import type { ServeProcess } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 interface Order {
   readonly customer: string

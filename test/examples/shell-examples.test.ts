@@ -1,6 +1,12 @@
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { startExampleApp, type ExampleApp } from './example-app.ts'
-import { isRunnable, needsSampleShop, pagesWithExamples, readCodeBlocks, startsServer } from './shell-examples.ts'
+import {
+  isRunnable,
+  needsSampleShop,
+  pagesWithExamples,
+  readCodeBlocks,
+  startsServer,
+} from '../helpers/project/shell-examples.ts'
 
 const pages = pagesWithExamples.filter(page => readCodeBlocks(page).some(isRunnable))
 

@@ -1,6 +1,6 @@
 import { openSync, writeSync } from 'node:fs'
-import { hostileValue } from './hostile-values.ts'
-import { inWords, tryValue } from './try-value.ts'
+import { hostileValue } from '../helpers/checks/decoders/hostile-values.ts'
+import { inWords, tryValue } from '../helpers/checks/decoders/try-value.ts'
 
 /** Tries values one after another until it is stopped: `node program.mjs SEED FIRST NOTE-FILE`. */
 const [seed, first] = process.argv.slice(2, 4).map(Number) as [number, number]

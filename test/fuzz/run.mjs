@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { ensureDependencies } from '../../src-main/setup/steps.mjs'
-import { buildTool } from '../bench/build-tool.mjs'
+import { buildTool } from '../helpers/project/build-tool.mjs'
 
 /** After this time on one value, it counts as endless. */
 const stuckAfterMs = 20_000

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
-import { startCanaryCluster, takeSlice, type CanaryCluster } from '../helpers/canary-cluster.ts'
-import { canaryShapes } from '../helpers/canary-records.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
+import { startCanaryCluster, takeSlice, type CanaryCluster } from '../helpers/clusters/canary-cluster.ts'
+import { canaryShapes } from '../helpers/data/canary-records.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
 
 const recordsPerTopic = 40
 const topics = Object.keys(canaryShapes)

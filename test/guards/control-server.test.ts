@@ -11,8 +11,8 @@ import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { bindServer } from '../../broker-core/kafka/env/node/network/listen.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 async function startServer(httpApi?: HttpApiSettings) {
   const folder = newDataFolder()
@@ -73,13 +73,13 @@ describe('the control socket', () => {
     cpSync(path, runningFileOf(copy))
     symlinkSync(folder, link, 'junction')
 
-    const { status, stderr } = await runOurs(['faults', 'list', '--data', copy])
+    const { status, stderr } = await runCli(['faults', 'list', '--data', copy])
     expect(status).not.toBe(0)
     expect(stderr).toContain(`no cluster is running in ${copy}`)
     expect(stderr.includes(folder)).toBe(file.protocolVersion !== 2)
     expect(listFaults).not.toHaveBeenCalled()
     for (const data of [link, relative('.', folder)])
-      expect(await runOurs(['faults', 'list', '--data', data])).toMatchObject({ status: 0, stdout: 'No faults.\n' })
+      expect(await runCli(['faults', 'list', '--data', data])).toMatchObject({ status: 0, stdout: 'No faults.\n' })
   })
 
   it('is not confused with a process that has taken over the port of a crashed cluster', async () => {
@@ -92,7 +92,7 @@ describe('the control socket', () => {
     const port = await bindServer(other, '127.0.0.1', 0)
     writeFileSync(runningFileOf(folder), JSON.stringify({ port, token: 'a', proof: 'b', brokerPorts: [] }))
 
-    expect(await runOurs(['doctor', '--data', folder])).toMatchObject({
+    expect(await runCli(['doctor', '--data', folder])).toMatchObject({
       status: 2,
       stdout: '',
       stderr: expect.stringContaining('no cluster is'),

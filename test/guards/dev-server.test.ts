@@ -5,7 +5,7 @@ import { WebSocket } from 'ws'
 import { startDevServer } from '../../packaging/dev/dev-server.ts'
 import { startWebServer } from '../../src-main/api/web/web-server.ts'
 import { webSocketProtocol } from '../../src-main/contract/messages.ts'
-import { createProject } from '../helpers/fake-project.ts'
+import { createProject } from '../helpers/fakes/fake-project.ts'
 
 async function start() {
   const { root } = createProject({

@@ -1,7 +1,7 @@
 import { it, onTestFinished } from 'vitest'
-import { playConnectStory } from '../helpers/connect-story.ts'
-import { recordedWorker } from '../helpers/recorded-connect.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { runConnectOperations } from '../helpers/checks/connect-operations.ts'
+import { recordedWorker } from '../helpers/data/recorded-connect.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 it('manages connectors against the recorded responses of a Kafka Connect worker, and stores no secret', async () => {
   const worker = await recordedWorker()
@@ -9,5 +9,5 @@ it('manages connectors against the recorded responses of a Kafka Connect worker,
   // None of these calls needs a broker.
   const workbench = openWorkbenchOn(new URL(worker.url).host)
   onTestFinished(() => workbench.close())
-  await playConnectStory({ workbench, worker, patienceMs: 50_000 })
+  await runConnectOperations({ workbench, worker, patienceMs: 50_000 })
 })

@@ -16,12 +16,12 @@ import { openRecords } from '../../broker-core/kafka/records/record-reader.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { openLocalWorkbench, type LocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
-import { listReadableFiles, moveDataDirectory } from '../helpers/platform.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { openLocalWorkbench, type LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { listReadableFiles, moveDataDirectory } from '../helpers/system/platform.ts'
 
 /** Every private value of the source has this word, and nothing else has. */
 const canary = /canary/i
@@ -160,7 +160,7 @@ const take = (wish: Partial<InputOf<'slices.take'>>) =>
   local.stream('slices.take', { connection, topics, masking, target: { kind: 'local' }, ...wish }, never)
 
 const command = (words: readonly string[], environment: Readonly<Record<string, string>> = {}) =>
-  runOurs([...words, '-b', source.host.bootstrap], '', {
+  runCli([...words, '-b', source.host.bootstrap], '', {
     environment: name => ({ ...moveDataDirectory(local.folder).env, ...environment })[name],
   })
 

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { ItemOf, OutputOf } from '../../src-main/contract/contract.ts'
 import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
-import { createTestKafka } from '../e2e/kafka-client.ts'
-import { clientSecret, connectWithOauth, type OauthSetup, refreshToken, topic } from '../helpers/oauth-connection.ts'
-import { listReadableFiles } from '../helpers/platform.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
+import { clientSecret, connectWithOauth, type OauthSetup, refreshToken, topic } from '../helpers/app/oauth-connection.ts'
+import { listReadableFiles } from '../helpers/system/platform.ts'
 
 function listCommandLines(): string {
   if (process.platform !== 'win32') return execFileSync('ps', ['-A', '-ww', '-o', 'args'], { encoding: 'utf8' })

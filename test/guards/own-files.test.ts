@@ -26,9 +26,9 @@ import { nodeProperties } from '../../src-main/local-cluster/cluster-shape.ts'
 import { javaLines } from '../../src-main/local-cluster/security/client-files.ts'
 import { listImportJournals, removeAbandonedStaging } from '../../src-main/settings/directories.ts'
 import { openUiFiles } from '../../src-main/transfer/ui-files.ts'
-import { bulk } from '../helpers/bulk.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { bulk } from '../helpers/project/bulk.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const isWindows = process.platform === 'win32'
 const specialParts = [
@@ -194,7 +194,7 @@ it("storage format rejects a log directory with the user's folders", async () =>
   })
   const config = join(createFolder(['server.properties'], properties), 'server.properties')
 
-  const { status, stderr } = await runOurs(['storage', 'format', '-t', 'A'.repeat(22), '-c', config])
+  const { status, stderr } = await runCli(['storage', 'format', '-t', 'A'.repeat(22), '-c', config])
 
   expect([status, stderr.split(',')[0]]).toEqual([1, `${folder} is not a formatted log directory`])
   expect(readTree(folder)).toEqual(before)

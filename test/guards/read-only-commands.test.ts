@@ -7,12 +7,12 @@ import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vit
 import { commandLoaders } from '../../src-main/cli/commands.ts'
 import type { CommandIo } from '../../src-main/cli/shell/io.ts'
 import type { AuditEntry } from '../../src-main/contract/views/app.ts'
-import { tourSteps, writeTourFiles } from '../helpers/command-tour.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import { type RecordedCluster, startRecordedCluster } from '../helpers/recorded-cluster.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
-import { moveDataDirectory } from '../helpers/platform.ts'
+import { tourSteps, writeTourFiles } from '../helpers/app/command-tour.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { type RecordedCluster, startRecordedCluster } from '../helpers/clusters/recorded-cluster.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { moveDataDirectory } from '../helpers/system/platform.ts'
 
 const home = newDataFolder()
 const { env, dataDirectory } = moveDataDirectory(home)
@@ -54,7 +54,7 @@ async function run(connection: string, line: string, input?: string, io: Partial
   const [command = '', ...words] = line.split(' ').map(word => word.replaceAll('TOUR', 'tour').replace('DIR', home))
   const logged = readAuditLog().length
   cluster.takeWrites()
-  const result = await runOurs([command, '-c', connection, ...words], input, { environment: name => env[name], ...io })
+  const result = await runCli([command, '-c', connection, ...words], input, { environment: name => env[name], ...io })
   const entries = readAuditLog().slice(logged)
   return { ...result, writes: cluster.takeWrites(), entries }
 }

@@ -7,18 +7,18 @@ import { toFailure } from '../../src-main/base/failures.ts'
 import type { Operation } from '../../src-main/contract/calls/common.ts'
 import { changeSchema } from '../../src-main/contract/calls/changes.ts'
 import { contract } from '../../src-main/contract/contract.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import { type RecordedCluster, startRecordedCluster } from '../helpers/recorded-cluster.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { type RecordedCluster, startRecordedCluster } from '../helpers/clusters/recorded-cluster.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 let cluster: RecordedCluster
 let bench: WorkbenchInProcess
 
 beforeAll(async () => {
   cluster = await startRecordedCluster()
-  await runOurs(['console-producer', '-b', cluster.bootstrap, '--topic', 'orders'], '{"total":1}\n{"total":2}\n')
-  await runOurs(
+  await runCli(['console-producer', '-b', cluster.bootstrap, '--topic', 'orders'], '{"total":1}\n{"total":2}\n')
+  await runCli(
     `console-consumer -b ${cluster.bootstrap} --topic orders --group billing --from-beginning --max-messages 1`.split(' '),
   )
   bench = openWorkbenchOn(cluster.bootstrap)

@@ -3,17 +3,17 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Partitioners } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { createTestKafka } from '../e2e/kafka-client.ts'
-import { conversation, describeTopic } from '../helpers/broker-conversation.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
-import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { type Agent, startAgent } from '../helpers/mcp-agent.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import { type RecordedCluster, startRecordedCluster } from '../helpers/recorded-cluster.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
-import { moveDataDirectory } from '../helpers/platform.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
+import { createBrokerRequester, describeTopic } from '../helpers/clients/broker-requests.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
+import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { type Agent, startAgent } from '../helpers/app/mcp-agent.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { type RecordedCluster, startRecordedCluster } from '../helpers/clusters/recorded-cluster.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { moveDataDirectory } from '../helpers/system/platform.ts'
 
 // The proxy and the MCP server read saved connections themselves, without the app's dispatcher, so they run as processes here.
 const home = newDataFolder()
@@ -51,7 +51,7 @@ it('the proxy keeps a saved connection read-only, and follows its switch', async
   await expect.poll(() => output).toMatch(readyLine)
   const kafka = createTestKafka(readyLine.exec(output)?.[1] ?? '', { retry: { retries: 0 } })
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(async () => {
     talk.close()
     await producer.disconnect()
@@ -77,10 +77,10 @@ describe('MCP', () => {
     recorded = await startRecordedCluster()
     serve = await startServe({ dataFolder: app.dataDirectory, args: ['--brokers', '1'] })
     for (const bootstrap of [recorded.bootstrap, serve.bootstrap]) {
-      for (const topic of ['agent', 'other']) await runOurs(['topics', '-b', bootstrap, '--create', '--topic', topic])
-      await runOurs(['console-producer', '-b', bootstrap, '--topic', 'agent'], '{"total":1}\n')
+      for (const topic of ['agent', 'other']) await runCli(['topics', '-b', bootstrap, '--create', '--topic', topic])
+      await runCli(['console-producer', '-b', bootstrap, '--topic', 'agent'], '{"total":1}\n')
       const reset = '--reset-offsets --group agent --topic agent --to-latest --execute'
-      await runOurs(['consumer-groups', '-b', bootstrap, ...reset.split(' ')])
+      await runCli(['consumer-groups', '-b', bootstrap, ...reset.split(' ')])
     }
   })
   afterAll(async () => {

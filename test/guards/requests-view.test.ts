@@ -9,8 +9,8 @@ import { encodeRequest } from '../../broker-core/kafka/protocol/frames.ts'
 import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
 import type { RequestsUpdate, RecordedRequestView } from '../../src-main/contract/views/requests.ts'
 import { securedListenerOf } from '../../src-main/local-cluster/security/secured-listener.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const connection = 'local'
 let folder: string

@@ -4,10 +4,10 @@ import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.
 import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
 import { AuthenticationFailed } from '../../broker-core/kafka/wire/connection-errors.ts'
 import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { proxyTo, rawClient } from '../helpers/proxy-scene.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { proxyTo, rawClient } from '../helpers/clusters/scripted-proxy.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 const alice = { mechanism: 'PLAIN', username: 'alice', password: 'alice-secret' } as const

@@ -1,8 +1,8 @@
 import { request } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const folder = newDataFolder()
 let bench: LocalWorkbench

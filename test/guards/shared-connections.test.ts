@@ -11,7 +11,7 @@ import {
 import { newConnection } from '../../src-main/contract/calls/app.ts'
 import { sessionSecrets } from '../../src-main/settings/secret-store.ts'
 import { openSettings } from '../../src-main/settings/settings.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 function openStore() {
   const folder = newDataFolder()

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { webSocketProtocol } from '../../src-main/contract/messages.ts'
 import { startWebServer, type WebServer } from '../../src-main/api/web/web-server.ts'
-import { requireIpv6 } from '../helpers/ipv6-loopback.ts'
+import { requireIpv6 } from '../helpers/system/ipv6-loopback.ts'
 
 /** The browser workbench over real sockets: who may connect, and what it serves. */
 describe('the browser workbench', () => {

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
-import { startCanaryCluster, takeSlice, type CanaryCluster } from '../helpers/canary-cluster.ts'
+import { startCanaryCluster, takeSlice, type CanaryCluster } from '../helpers/clusters/canary-cluster.ts'
 
 const recordsPerTopic = 40
 let cluster: CanaryCluster

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { conversation, createTopic } from '../helpers/broker-conversation.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { createBrokerRequester, createTopic } from '../helpers/clients/broker-requests.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 it('a single broker listens on any free ports, and reports them', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -19,7 +19,7 @@ it('a single broker listens on any free ports, and reports them', async () => {
     steadyEnv(),
   )
   await broker.ready
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const topic = await createTopic(talk, broker.port, { name: 't', replicationFactor: 1 })
   expect(topic.brokers).toMatchObject([{ nodeId: 7, port: broker.port }])
   expect(broker.controllerPort).toBeGreaterThan(0)

@@ -9,12 +9,12 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { prepareContents } from '../../src-main/app/contents/prepare-contents.ts'
 import type { SeedRun } from '../../src-main/app/contents/seed-ledger.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { batchAt, topicOf, writeBundle } from '../helpers/made-slice.ts'
-import { orderSchema, prepareProject } from '../helpers/project-contents.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { batchAt, topicOf, writeBundle } from '../helpers/data/slices.ts'
+import { orderSchema, prepareProject } from '../helpers/app/project-contents.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const folder = newDataFolder()
 const ledgerPath = join(folder, 'seeded.json')

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { brokerConfig, ConfigError } from '../../broker-core/broker/config/broker-config.ts'
-import { playSignIns, recordedAnswers, type Answers } from '../helpers/sign-in/play.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { playSignIns, recordedAnswers, type Answers } from '../helpers/checks/authentication/play.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 /** Recorded by test/interop/java/sign-in.test.ts. */
 const ofKafka = JSON.parse(readFileSync(recordedAnswers, 'utf8')) as Answers

@@ -11,11 +11,11 @@ import { describeCluster } from '../../broker-core/kafka/protocol/messages/60-de
 import { type ConnectionOptions, openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
 import type { MetadataState } from '../../src-main/contract/views/metadata.ts'
 import type { TopicDetail } from '../../src-main/contract/views/topics.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { canListPorts, listeningPorts } from '../helpers/listening-ports.ts'
-import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench, type WorkbenchCalls } from '../helpers/workbench-call.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { canListPorts, listeningPorts } from '../helpers/system/listening-ports.ts'
+import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench, type WorkbenchCalls } from '../helpers/app/workbench-call.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const home = newDataFolder()
 const dataFolder = join(home, 'Jürgen Müller')
@@ -134,8 +134,8 @@ describe('the ports of a secured cluster', () => {
     await bench.call('local.closePlain', { isClosed: true })
     await expectPorts(10, [])
     await expectSignedInClientsToWork('closed', 2)
-    expect(await runOurs(['doctor', '--data', dataFolder, '--json'])).toMatchObject({ stdout: expect.stringMatching(/^\[/) })
-    expect(await runOurs(['doctor', '-b', serve.bootstrap])).toMatchObject({ status: 2, stdout: '' })
+    expect(await runCli(['doctor', '--data', dataFolder, '--json'])).toMatchObject({ stdout: expect.stringMatching(/^\[/) })
+    expect(await runCli(['doctor', '-b', serve.bootstrap])).toMatchObject({ status: 2, stdout: '' })
     // The fetches of followers that were waiting at that moment are no reason for an alarm.
     expect(serve.stderr()).not.toContain('User:ANONYMOUS')
   })

@@ -4,24 +4,24 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
-  type Conversation,
+  type BrokerRequester,
   type TestTopic,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 /** Brokers are fenced after one second without a heartbeat instead of nine, to keep the test short. */
 const quickFencing = { 'broker.session.timeout.ms': '1000', 'broker.heartbeat.interval.ms': '200' }
 
 describe('a cluster loses a broker', () => {
   let cluster: InProcessCluster
-  let talk: Conversation
+  let talk: BrokerRequester
   afterEach(async () => {
     talk.close()
     await cluster.close()
@@ -29,7 +29,7 @@ describe('a cluster loses a broker', () => {
 
   it('REPL-20, LEAD-01, PROD-08: the others elect a leader, acks=all continues, nothing acknowledged is lost, and the broker catches up', async () => {
     cluster = await startCluster({ properties: { ...quickFencing, 'min.insync.replicas': '2' } })
-    talk = conversation()
+    talk = createBrokerRequester()
     const topic = await createTopic(talk, portOfAny(), { name: 'survives', partitions: 1 })
     const victim = topic.partitions[0]?.leaderId ?? 0
     const producer = steadyProducer(() => topicNow(topic.name), topic)
@@ -55,7 +55,7 @@ describe('a cluster loses a broker', () => {
   it('REPL-19: a broker that stops cleanly first hands over its leaderships, so no write waits for a session to end', async () => {
     // No session ends during the test, so no write can wait for that.
     cluster = await startCluster({ properties: { 'min.insync.replicas': '2', 'broker.session.timeout.ms': '600000' } })
-    talk = conversation()
+    talk = createBrokerRequester()
     const topic = await createTopic(talk, portOfAny(), { name: 'handed-over', partitions: 1 })
     const leader = topic.partitions[0]?.leaderId ?? 0
     await produceTo(talk, leaderPort(topic), topic, batchOf(['before']))
@@ -69,7 +69,7 @@ describe('a cluster loses a broker', () => {
 
   it('PROD-08: with too few replicas in sync, acks=all is refused and acks=1 is not', async () => {
     cluster = await startCluster({ properties: { ...quickFencing, 'min.insync.replicas': '3' } })
-    talk = conversation()
+    talk = createBrokerRequester()
     const topic = await createTopic(talk, portOfAny(), { name: 'too-few', partitions: 1 })
     const leader = topic.partitions[0]?.leaderId ?? 0
     expect(await produceTo(talk, leaderPort(topic), topic, batchOf(['a']))).toMatchObject({ error: 'NONE' })

@@ -6,29 +6,29 @@ import { listPartitionReassignments } from '../../broker-core/kafka/protocol/mes
 import { unregisterBroker } from '../../broker-core/kafka/protocol/messages/64-unregister-broker.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
-  patientMs,
+  longTimeoutMs,
   portOf,
   leaderPort,
   produceTo,
-  type Conversation,
-} from '../helpers/broker-conversation.ts'
-import { startBrokerProcess, type BrokerProcess } from '../helpers/broker-process.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
+  type BrokerRequester,
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startBrokerProcess, type BrokerProcess } from '../helpers/clusters/broker-process.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 let folder: string
 let ports: number[]
-let talk: Conversation
+let talk: BrokerRequester
 const running = new Map<number, BrokerProcess>()
 beforeEach(async () => {
   folder = newDataFolder()
   ports = await freePorts(7)
-  talk = conversation()
+  talk = createBrokerRequester()
 })
 afterEach(async () => {
   talk.close()
@@ -57,11 +57,11 @@ const port = () => ports[0] ?? 0
 
 async function reassign(replicas: readonly number[]): Promise<void> {
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }]
-  const request = { ...alterPartitionReassignments.request.zero, timeoutMs: patientMs, topics }
+  const request = { ...alterPartitionReassignments.request.zero, timeoutMs: longTimeoutMs, topics }
   const answer = await talk.call(port(), alterPartitionReassignments, request)
   expect(answer.responses[0]?.partitions[0]?.errorCode).toBe(0)
   await eventually(async () => {
-    const under = await talk.call(port(), listPartitionReassignments, { timeoutMs: patientMs, topics: null })
+    const under = await talk.call(port(), listPartitionReassignments, { timeoutMs: longTimeoutMs, topics: null })
     const found = under.topics.length === 0 ? await describeTopic(talk, port(), 't') : undefined
     return found?.partitions[0]?.replicaNodes.join() === replicas.join() ? true : undefined
   }, `the replicas are ${replicas.join()}`)

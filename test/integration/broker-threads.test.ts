@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { expect, it } from 'vitest'
 import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/brokers/broker-thread.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const entry = join(projectFolder, 'out', 'main', brokerThreadEntry)
 

@@ -6,9 +6,9 @@ import { Admin, Consumer, Producer } from '../../broker-core/client/node/index.t
 import { incrementalAlterConfigs } from '../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
 import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
 import { newAuthority, newServerCertificate } from '../../src-main/local-cluster/security/certificate-authority.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 type Properties = Readonly<Record<string, string>>
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 /** Logs each build. It fails if the file `fail` exists, and waits for as long as the file `hold` exists. */
 const fakeBuilder = `

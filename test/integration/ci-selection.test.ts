@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
-import { createProject } from '../helpers/fake-project.ts'
+import { createProject } from '../helpers/fakes/fake-project.ts'
 import { decideSuites, findChangesSinceRelease, suiteInputs } from '../setup/suite-inputs.mjs'
 
 const allSuites = Object.keys(suiteInputs)

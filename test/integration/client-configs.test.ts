@@ -13,12 +13,12 @@ import {
   validateDraft,
 } from '../../src-renderer/features/connections/dialog/draft.ts'
 import { draftFromPastedSettings } from '../../src-renderer/features/connections/dialog/pasted-draft.ts'
-import { type BrokerProxy, openBrokerProxy } from '../helpers/broker-proxy.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { cloudScripts, fakePrograms, startIdentityProvider, unsignedToken } from '../helpers/identity-provider.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { type BrokerProxy, openBrokerProxy } from '../helpers/clusters/broker-proxy.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { cloudScripts, fakePrograms, startIdentityProvider, unsignedToken } from '../helpers/fakes/identity-provider.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const fixtures = join(import.meta.dirname, '../fixtures/client-configs')
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-configs-'))
@@ -79,7 +79,7 @@ beforeAll(async () => {
   })
   workbench = openWorkbenchOn(`127.0.0.1:${inside}`)
   const user = ['--entity-type', 'users', '--entity-name', 'shop', '--add-config', 'SCRAM-SHA-256=[password=invented-secret]']
-  expect(await runOurs(['configs', '--bootstrap-server', `127.0.0.1:${inside}`, '--alter', ...user])).toMatchObject({ status: 0 })
+  expect(await runCli(['configs', '--bootstrap-server', `127.0.0.1:${inside}`, '--alter', ...user])).toMatchObject({ status: 0 })
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const encryption = { cipher: 'aes-256-cbc', passphrase: 'invented-passphrase' }
   writeFileSync(join(folder, 'private-key.pem'), privateKey.export({ format: 'pem', type: 'pkcs8' }))
@@ -184,7 +184,7 @@ describe('the CLI', () => {
     mkdirSync(data, { recursive: true })
     writeFileSync(join(data, 'newer-settings.json'), JSON.stringify({ version: 1, profiles: [profile] }))
     writeFileSync(join(folder, 'client.properties'), config)
-    return runOurs([...words, '-c', 'cloud', '--command-config', join(folder, 'client.properties')], '', {
+    return runCli([...words, '-c', 'cloud', '--command-config', join(folder, 'client.properties')], '', {
       environment: name => environment[name],
     })
   }
@@ -196,11 +196,11 @@ describe('the CLI', () => {
     provider.respond = () => (requests.length > 1 && requests.length < 6 ? [503, {}] : [200, { access_token: unsignedToken(3) }])
     const saved = await pasteIntoDialog('strimzi-client-secret.properties', 'CLEAR', provider.origin)
     const inside = ['--bootstrap-server', `127.0.0.1:${ports.at(-2)}`, '--topic', 'late']
-    await runOurs(['topics', '--create', ...inside])
+    await runCli(['topics', '--create', ...inside])
     const words = ['console-consumer', '--topic', 'late', '--partition', '0', '--offset', '0', '--max-messages', '1']
     const consuming = run(saved, 'security.protocol=SASL_PLAINTEXT\nsasl.oauthbearer.client.secret=invented-secret', {}, words)
     await expect.poll(() => requests.length, { timeout: 30_000 }).toBeGreaterThan(5)
-    await runOurs(['console-producer', ...inside], 'hello\n')
+    await runCli(['console-producer', ...inside], 'hello\n')
     expect(await consuming).toMatchObject({ status: 0, stdout: 'hello\n' })
   })
 

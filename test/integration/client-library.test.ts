@@ -11,7 +11,7 @@ import {
 } from '../../broker-core/client/node/index.ts'
 import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 /** Set to test against another cluster, for example a new Apache Kafka, to compare the behaviour. */
 const foreign = process.env.KAFKA_BOOTSTRAP

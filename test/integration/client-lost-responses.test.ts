@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
-import { type ConsumingProgram, startConsuming } from '../helpers/consuming-program.ts'
-import { eventually } from '../helpers/broker-conversation.ts'
-import { startProxiedBroker } from '../helpers/proxied-broker.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { type ConsumingProgram, startConsuming } from '../helpers/clients/consuming-program.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 const heartbeatMs = 500

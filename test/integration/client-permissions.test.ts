@@ -12,10 +12,10 @@ import { createKafkaProbe } from '../../src-main/sampling/polling/kafka-probe.ts
 import { createPollingClient } from '../../src-main/sampling/polling/polling-client.ts'
 import { createDenialCache } from '../../src-main/sampling/polling/denial-cache.ts'
 import { createConfigPoll } from '../../src-main/monitoring/timeline/config-poll.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 let cluster: InProcessCluster
 let operator: KafkaClient
@@ -194,7 +194,7 @@ it.each([
   await denied(name, type, operation)
   const settings = Object.entries(asApp()).flatMap(([key, value]) => (/^s(ecurity|asl)/.test(key) ? [`${key}=${value}`] : []))
   const server = ['--bootstrap-server', `127.0.0.1:${port}`, '--command-config', 'app.properties']
-  const { stdout, stderr } = await runOurs([...words.split(' '), name, ...server], '', {
+  const { stdout, stderr } = await runCli([...words.split(' '), name, ...server], '', {
     readFile: () => Buffer.from(settings.join('\n')),
   })
   expect(stdout).toBe('')

@@ -20,10 +20,11 @@ import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { tailPartitions } from '../../broker-core/client/reading/topic-tail.ts'
-import { eventually, text, textOf } from '../helpers/broker-conversation.ts'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/in-process-cluster.ts'
-import { readAllRecords, readRecords } from '../helpers/read-records.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { text, textOf } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { readAllRecords, readRecords } from '../helpers/clients/read-records.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 /** Set to test against another running cluster of three brokers, for example a real Apache Kafka, to compare the behaviour. */
 const foreign = process.env.KAFKA_BOOTSTRAP

@@ -2,12 +2,12 @@ import { join } from 'node:path'
 import { describe, it, type TestContext } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { faultyDisk } from '../helpers/faulty/disk.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { calmly, saidOfCluster, saidOfTopic } from '../helpers/sentences.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { faultyDisk } from '../helpers/fakes/faulty-disk.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { slowPolling, readClusterVerdict, readTopicVerdict } from '../helpers/app/verdicts.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const overrides = { 'offsets.topic.num.partitions': '1' }
 
@@ -19,7 +19,7 @@ async function localCluster({ onTestFinished }: TestContext, brokers: number, mo
     await bench.close()
     removeDataFolder(folder)
   })
-  return { bench, host: bench.host, said: () => saidOfCluster(bench) }
+  return { bench, host: bench.host, said: () => readClusterVerdict(bench) }
 }
 
 function clientOf({ onTestFinished }: TestContext, bootstrap: string) {
@@ -42,11 +42,11 @@ describe.concurrent('the collected state of a real cluster', () => {
     await host.start()
     await Promise.all([create(bench, 'single', [[3]]), create(bench, 'strict', [[1, 3]], 2), create(bench, 'safe', [[1, 3]])])
     await host.broker(3).stop(30_000)
-    const sentences = () => Promise.all([said(), ...['strict', 'safe'].map(topic => saidOfTopic(bench, topic))])
+    const sentences = () => Promise.all([said(), ...['strict', 'safe'].map(topic => readTopicVerdict(bench, topic))])
     const starts = [/^Broker 3 is down: 1 partition has no leader/, /1 partition rejects records/, /^Broker 3 is down. Every/]
-    await context.expect.poll(sentences, calmly).toEqual(starts.map(start => context.expect.stringMatching(start)))
+    await context.expect.poll(sentences, slowPolling).toEqual(starts.map(start => context.expect.stringMatching(start)))
     await host.broker(3).start()
-    await context.expect.poll(said, calmly).toBe('All good. 3 brokers are running.')
+    await context.expect.poll(said, slowPolling).toBe('All good. 3 brokers are running.')
   })
 
   it('do not count a replica that is being added, but a leader that has crashed', async context => {
@@ -59,10 +59,12 @@ describe.concurrent('the collected state of a real cluster', () => {
     const moves = [{ topic: 'moving', partition: 0, replicas: [1, 2] }]
     await bench.call('topics.reassign', { connection: bench.connection, moves, throttleBytesPerSecond: 1_024 })
     const { call, connection } = bench
-    await context.expect.poll(async () => (await call('cluster.overview', { connection })).health.underReplicated, calmly).toBe(1)
-    await context.expect.poll(said, calmly).toBe('All good. 2 brokers are running.')
+    await context.expect
+      .poll(async () => (await call('cluster.overview', { connection })).health.underReplicated, slowPolling)
+      .toBe(1)
+    await context.expect.poll(said, slowPolling).toBe('All good. 2 brokers are running.')
     await host.broker(2).kill()
-    await context.expect.poll(said, calmly).toMatch(/^Broker 2 is down\. .* leader\. 1 partition is missing a replica\./)
+    await context.expect.poll(said, slowPolling).toMatch(/^Broker 2 is down\. .* leader\. 1 partition is missing a replica\./)
   })
 
   it('do not call a broker down that has only lost a disk', async context => {
@@ -96,7 +98,7 @@ describe.concurrent('the collected state of a real cluster', () => {
     failing.isBroken = true
     await writeToBoth()
     await context.expect
-      .poll(() => saidOfCluster(bench), calmly)
+      .poll(() => readClusterVerdict(bench), slowPolling)
       .toBe('Broker 2 has lost a log directory. Every partition still has a leader.')
   })
 })

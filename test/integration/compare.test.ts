@@ -4,11 +4,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { OutputClosed } from '../../src-main/base/process/output-closed.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const folder = newDataFolder()
 const baseMs = Date.now() - 86_400_000
@@ -45,7 +45,7 @@ beforeAll(async () => {
   await fill(main, 'expired', [0, 1, 2, 4, 5])
   const offsets = join(folder, 'offsets.json')
   writeFileSync(offsets, JSON.stringify({ version: 1, partitions: [{ topic: 'expired', partition: 0, offset: 2 }] }))
-  await runOurs(['delete-records', '-b', main.host.bootstrap, '--offset-json-file', offsets])
+  await runCli(['delete-records', '-b', main.host.bootstrap, '--offset-json-file', offsets])
   await fill(mirror, 'orders', orders)
   await fill(mirror, 'late', orders, false, 87_000)
   await fill(mirror, 'with-headers', orders, true)
@@ -62,7 +62,7 @@ function toWords(line: string): string[] {
 }
 
 it('lists each difference with its link', async () => {
-  const { status, stdout } = await runOurs(toWords('orders payments --link id --to-link header.order'))
+  const { status, stdout } = await runCli(toWords('orders payments --link id --to-link header.order'))
   expect(status).toBe(1)
   expect(stdout.replace(/is 19 h.* old/, 'is 19 h old')).toMatchInlineSnapshot(`
     "payments differs from orders.
@@ -104,7 +104,7 @@ it.each([
   ['orders orders ALIAS', 2, /with itself: both sides/],
   ['orders', 2, /name two topics/],
 ])('compare %s exits with %i', async (line, expected, output) => {
-  const { status, stdout, stderr } = await runOurs(toWords(line))
+  const { status, stdout, stderr } = await runCli(toWords(line))
   expect({ status, text: stdout + stderr }).toEqual({ status: expected, text: expect.stringMatching(output) as string })
 })
 
@@ -121,7 +121,7 @@ it('leads from Avro keys under new schema ids to the registry and the link that 
     return (await mockRegistry([{ id: schemaId, schema }])).url
   }
   const [registry, toRegistry] = await Promise.all([fillAvro(main, 1), fillAvro(mirror, 7)])
-  const compare = (options: string) => runOurs(toWords(`avro avro MIRROR --settled --registry ${registry} ${options}`.trim()))
+  const compare = (options: string) => runCli(toWords(`avro avro MIRROR --settled --registry ${registry} ${options}`.trim()))
   const registryHint = /second topic, 6 of 6 sampled records could not be decoded.*--to-registry/
   expect(await compare('')).toMatchObject({ status: 1, stdout: expect.stringMatching(registryHint) as string })
   const undecoded = await compare('--link value')
@@ -133,6 +133,6 @@ it('leads from Avro keys under new schema ids to the registry and the link that 
 })
 
 it('keeps its exit status when the output is closed', async () => {
-  const { status } = await runOurs(toWords('orders payments'), '', { write: () => Promise.reject(new OutputClosed()) })
+  const { status } = await runCli(toWords('orders payments'), '', { write: () => Promise.reject(new OutputClosed()) })
   expect(status).toBe(1)
 })

@@ -5,9 +5,9 @@ import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
 import { isPortUsable } from '../../src-main/local-cluster/port-choice.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 /** Plays the bridge's address. */
 const address = '127.0.0.2'

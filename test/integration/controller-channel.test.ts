@@ -4,8 +4,8 @@ import type { OpenListener } from '../../broker-core/broker/cluster/listeners/li
 import { errorCode } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { allocateProducerIds } from '../../broker-core/kafka/protocol/messages/67-allocate-producer-ids.ts'
 import { handler } from '../../broker-core/broker/server/handler.ts'
-import { openNode, plainConnector } from '../helpers/controller-node.ts'
-import { steadyEnv, steadyPause } from '../helpers/steady-env.ts'
+import { openNode, plainConnector } from '../helpers/clusters/controller-node.ts'
+import { steadyEnv, steadyPause } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 const request = { brokerId: 1, brokerEpoch: 1 }

@@ -12,12 +12,13 @@ import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-ve
 import { decodeResponse, encodeRequest } from '../../broker-core/kafka/protocol/frames.ts'
 import { allApis } from '../../broker-core/kafka/protocol/registry.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
-import { conversation, eventually } from '../helpers/broker-conversation.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
+import { createBrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 it("SEC-01: the controller listener serves the same requests as Kafka's; the active controller opens envelopes; SASL is refused without a SASL listener", async () => {
   const cluster = await startCluster()
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const ports = [1, 2, 3].map(nodeId => cluster.broker(nodeId)?.controllerPort ?? 0)
   const [port = 0] = ports
   const served = await talk.call(port, apiVersions, {

@@ -3,9 +3,9 @@ import { createServer } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { bindServer, loopback } from '../../broker-core/kafka/env/node/network/listen.ts'
 import { listPorts, membersOf } from '../../src-main/local-cluster/cluster-shape.ts'
-import { conversation, createTopic } from '../helpers/broker-conversation.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { createBrokerRequester, createTopic } from '../helpers/clients/broker-requests.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 function createFolder(copyOf?: string): string {
   const folder = newDataFolder()
@@ -41,7 +41,7 @@ async function recordConnections(ports: readonly number[]): Promise<number[]> {
 }
 
 it('a copy neither contacts nor advertises the addresses of its original, even while one of its brokers is down', async () => {
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(() => talk.close())
   const original = await openCluster(createFolder(), { brokers: 3, port: 0 })
   await original.start()

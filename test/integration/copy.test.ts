@@ -9,11 +9,11 @@ import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import type { ProducerRecord } from '../../broker-core/client/producer/producer-types.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { CopyProgress } from '../../src-main/contract/views/copy.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 interface Side {
   readonly bench: LocalWorkbench
@@ -290,7 +290,7 @@ describe('an interrupted copy', () => {
     const words = ['copy', 'killed', '-b', source.bootstrap, '--to-bootstrap-server', target.bootstrap, '--create']
     const ctrlC = new AbortController()
     onTestFinished(() => ctrlC.abort())
-    const first = runOurs([...words, '--rate', '100', '--resume', file], '', { signal: ctrlC.signal })
+    const first = runCli([...words, '--rate', '100', '--resume', file], '', { signal: ctrlC.signal })
     await vi.waitFor(
       async () => expect(existsSync(file) && (await contentOf(target, 'killed')).length).toBeGreaterThan(0),
       30_000,
@@ -302,9 +302,9 @@ describe('an interrupted copy', () => {
       async () => expect(await describeProducers(target.client, { topic: 'killed', partition: 0 })).toEqual([]),
       30_000,
     )
-    expect((await runOurs([...words, '--resume', left, '--by-key'])).stderr).toContain('belongs to another copy')
-    expect((await runOurs([...words, '--resume', left])).stdout).toContain('Copied 3,000 records')
-    expect((await runOurs([...words, '--resume', left])).stderr).toContain('Nothing to do')
+    expect((await runCli([...words, '--resume', left, '--by-key'])).stderr).toContain('belongs to another copy')
+    expect((await runCli([...words, '--resume', left])).stdout).toContain('Copied 3,000 records')
+    expect((await runCli([...words, '--resume', left])).stderr).toContain('Nothing to do')
     expect(await contentOf(target, 'killed')).toEqual(await contentOf(source, 'killed'))
   })
 })

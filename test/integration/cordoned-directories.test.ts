@@ -5,12 +5,13 @@ import { createTopics } from '../../broker-core/kafka/protocol/messages/19-creat
 import { alterReplicaLogDirs } from '../../broker-core/kafka/protocol/messages/34-alter-replica-log-dirs.ts'
 import { describeLogDirs } from '../../broker-core/kafka/protocol/messages/35-describe-log-dirs.ts'
 import { incrementalAlterConfigs } from '../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
-import { conversation, eventually, type Conversation } from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
+import { createBrokerRequester, type BrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 let cluster: InProcessCluster
-let talk: Conversation
+let talk: BrokerRequester
 let root: string
 const path = (name: string) => join(root, name)
 const port = () => cluster.bootstrap[0]?.port ?? 0
@@ -18,7 +19,7 @@ const port = () => cluster.bootstrap[0]?.port ?? 0
 beforeEach(async () => {
   root = newDataFolder()
   cluster = await startCluster({ brokers: 1, properties: { 'log.dirs': `${path('a')},${path('b')}` } })
-  talk = conversation()
+  talk = createBrokerRequester()
 })
 afterEach(async () => {
   talk.close()
@@ -80,7 +81,7 @@ it('META-10, KIP-1066: cordoned directories get no new replicas; a broker with o
   talk.close()
   await cluster.stop(1)
   await cluster.start(1)
-  talk = conversation()
+  talk = createBrokerRequester()
   expect(await cordonedPaths()).toEqual([path('a'), path('b')])
 
   expect(await cordon(undefined)).toBe('NONE')

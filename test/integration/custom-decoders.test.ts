@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { writeDecoderFiles } from '../helpers/decoder-files.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { writeDecoderFiles } from '../helpers/data/decoder-files.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 const manual = readFileSync(join(import.meta.dirname, '../../docs/guides/ui/decoders.md'), 'utf8')
 const example = /```js\n(.*?)```/s.exec(manual)?.[1] ?? ''

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { createTopic } from '../helpers/broker-conversation.ts'
-import { createFilledFolder, expectReplicatedToBeWhole, startClusterIn } from '../helpers/damaged-cluster.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { createTopic } from '../helpers/clients/broker-requests.ts'
+import { createFilledFolder, expectReplicatedToBeWhole, startClusterIn } from '../helpers/clusters/damaged-cluster.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const segment = `${'0'.repeat(20)}.log`
 const firstSnapshot = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`

@@ -6,23 +6,23 @@ import type { Api } from '../../broker-core/kafka/protocol/api.ts'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   portOf,
   produceTo,
   type TestTopic,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 const versionsOf = ({ versions: [min, max] }: Api) => Array.from({ length: max - min + 1 }, (_, index) => min + index)
 
 describe('three brokers on real sockets and files', () => {
   let cluster: InProcessCluster
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const anyPort = () => cluster.bootstrap[0]?.port ?? 0
   beforeAll(async () => {
     cluster = await startCluster()
@@ -84,7 +84,7 @@ describe('three brokers on real sockets and files', () => {
       const read = await fetchFrom(talk, leaderPort(topic), topic, 0)
       return read.values.length === 1 || undefined
     }, 'the record is there')
-    const other = await conversation().connection(leaderPort(topic))
+    const other = await createBrokerRequester().connection(leaderPort(topic))
     other.send(produce, 9, request(7))
     await other.closed
     expect(other.isOpen()).toBe(false)
@@ -157,7 +157,7 @@ describe('three brokers on real sockets and files', () => {
 
   it('FETCH-04: waits for data and responds as soon as it arrives', async () => {
     const topic = await createTopic(talk, anyPort(), { name: 'waiting' })
-    const reader = conversation()
+    const reader = createBrokerRequester()
     // Longer than the test's timeout, so only the data can trigger the response.
     const waiting = fetchFrom(reader, leaderPort(topic), topic, 0, { maxWaitMs: 600_000 })
     await produceTo(talk, leaderPort(topic), topic, batchOf(['a']))

@@ -5,14 +5,20 @@ import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
 import { listTopics } from '../../broker-core/client/admin/topics.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { DeadLetterChunk, ReplayProgress } from '../../src-main/contract/views/dead-letters.ts'
-import { eventually } from '../helpers/broker-conversation.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { bytesOf, failingOrder, type Sample, springLetters, writeSamples } from '../helpers/recorded-dead-letters.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { shareWorker } from '../helpers/share-worker.ts'
-import { topicsOn } from '../helpers/topics-on.ts'
-import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import {
+  bytesOf,
+  failingOrder,
+  type Sample,
+  createSpringDeadLetters,
+  writeSamples,
+} from '../helpers/data/recorded-dead-letters.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { shareWorker } from '../helpers/clients/share-worker.ts'
+import { createTopicClient } from '../helpers/clients/topic-client.ts'
+import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 
 let cluster: Awaited<ReturnType<typeof startCluster>>
 let bootstrap: string
@@ -65,9 +71,11 @@ function pageIn(workbench: WorkbenchInProcess, topic: string) {
 
 /** A topic with two partitions, and its dead-letter topic. */
 async function failedIn(topic: string, count: number, more: readonly Sample[] = []) {
-  const topics = topicsOn(bootstrap)
+  const topics = createTopicClient(bootstrap)
   await Promise.all([topics.create(topic, 2), topics.create(`${topic}-dlt`, 1)])
-  const letters = springLetters(Array.from({ length: count }, (_, offset) => ({ topic, partition: offset % 2, offset })))
+  const letters = createSpringDeadLetters(
+    Array.from({ length: count }, (_, offset) => ({ topic, partition: offset % 2, offset })),
+  )
   await topics.write(`${topic}-dlt`, [...letters, ...more])
   return { topics, page: await pageOf(`${topic}-dlt`) }
 }
@@ -107,7 +115,7 @@ it('replays records once, also across users, and again only on request', async (
 it('follows no header to an internal or missing topic, and creates none', async () => {
   const origins = ['__consumer_offsets', '_schemas', 'app-store-changelog', 'nowhere', 'wary-dlt', 'no topic']
   const failed = [...origins.map(topic => ({ topic, offset: 0 })), { topic: 'wary', partition: 2, offset: 0 }]
-  const { topics, page } = await failedIn('wary', 0, springLetters(failed))
+  const { topics, page } = await failedIn('wary', 0, createSpringDeadLetters(failed))
   const { ids } = await page.read()
   const leftOut = { internal: 3, 'no-topic': 1, 'same-topic': 1, 'no-origin': 1, 'no-partition': 1, 'letter-gone': 2 }
   expect(await page.send({ letters: [...ids, '0:0:00000000', '9:0:00000000'] })).toEqual({ sent: 0, leftOut })
@@ -121,7 +129,7 @@ it('follows no header to an internal or missing topic, and creates none', async 
 })
 
 it("holds back a record of Spring's retry topics that has inherited the origin of another record", async () => {
-  const letters = springLetters(['inherited', 'heir'].map(topic => ({ topic, offset: 0 }))).map(letter => ({
+  const letters = createSpringDeadLetters(['inherited', 'heir'].map(topic => ({ topic, offset: 0 }))).map(letter => ({
     ...letter,
     headers: letter.headers.map(header => ({ ...header, name: header.name.replace('kafka_dlt-', 'kafka_') })),
   }))
@@ -165,7 +173,7 @@ it('knows after a cancellation which records were replayed, and replays the rest
 })
 
 it('reads the newest 50,000 records, then the older ones, and lists 200 causes', async () => {
-  const topics = topicsOn(bootstrap)
+  const topics = createTopicClient(bootstrap)
   await topics.create('many', 2)
   const word = (number: number) => String(number % 300).replace(/\d/g, digit => 'abcdefghij'[Number(digit)] ?? '')
   const headers = (number: number) =>
@@ -199,7 +207,7 @@ it('treats a different record at the same offset as not replayed after a restore
   await local.call('snapshots.save', { name: 'empty' })
   const page = pageIn(local, 'dlt')
   const failAndSend = async (offset: number) => {
-    await writeSamples(`127.0.0.1:${port}`, 'dlt', springLetters([{ topic: 'orders', offset }]))
+    await writeSamples(`127.0.0.1:${port}`, 'dlt', createSpringDeadLetters([{ topic: 'orders', offset }]))
     const { letters, ids } = await page.read()
     return { offsets: letters.map(letter => letter.offset), ...(await page.send({ letters: ids })) }
   }
@@ -211,7 +219,7 @@ it('treats a different record at the same offset as not replayed after a restore
 
 /** A share group rejects the only record of a topic. */
 async function rejectedIn(topic: string, copies: boolean) {
-  const topics = topicsOn(bootstrap)
+  const topics = createTopicClient(bootstrap)
   await Promise.all([
     topics.create(topic, 2),
     topics.create(`dlq.${topic}`, 1, { 'errors.deadletterqueue.group.enable': 'true' }),
@@ -258,9 +266,9 @@ for (const copies of [false, true])
   })
 
 it('marks a replay that the application has dead-lettered again', async () => {
-  const [first] = springLetters([{ topic: 'orders', offset: 1 }])
+  const [first] = createSpringDeadLetters([{ topic: 'orders', offset: 1 }])
   const mark = { name: 'brokerbench.dead-letter', value: Buffer.from('again-dlt:0:0:0000abcd') }
-  await topicsOn(bootstrap).create('again-dlt', 1)
+  await createTopicClient(bootstrap).create('again-dlt', 1)
   await writeSamples(bootstrap, 'again-dlt', first === undefined ? [] : [first, { ...first, headers: [mark, ...first.headers] }])
   const { letters } = await (await pageOf('again-dlt')).read()
   expect(letters.map(it => it.replayOf)).toEqual([undefined, '0:0:0000abcd'])

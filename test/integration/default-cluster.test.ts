@@ -4,14 +4,14 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import { readNamedFile } from '../../src-main/cli/shell/node-io.ts'
 import { runningFileOf } from '../../src-main/settings/running-file.ts'
-import { removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 let serve: ServeProcess
-const run = (line: string, more = {}) => runOurs([...line.split(' '), '--data', serve.dataFolder], '', more)
+const run = (line: string, more = {}) => runCli([...line.split(' '), '--data', serve.dataFolder], '', more)
 /** Runs a command as if the cluster were in the default data directory. */
-const runByDefault = (line: string) => runOurs(line.split(' '), '', { dataDirectory: serve.dataFolder })
+const runByDefault = (line: string) => runCli(line.split(' '), '', { dataDirectory: serve.dataFolder })
 
 beforeAll(async () => {
   serve = await startServe({ args: ['--brokers', '1', '--secure', '--registry-port', '0'] })
@@ -68,7 +68,7 @@ it('never falls back to the app for a second cluster, an address or a command of
   const readFile = (path: string) => (path === 'empty' ? new Uint8Array() : readNamedFile(path))
   expect((await run('copy orders --to-topic b --to-command-config empty', { readFile })).stderr).toContain('must be specified')
   expect((await run(`lag -b ${serve.bootstrap}`)).stderr).toContain('--data names the cluster already')
-  expect((await runOurs(['topics', '--list'], '', { dataDirectory: serve.dataFolder })).stderr).toContain('must be specified')
+  expect((await runCli(['topics', '--list'], '', { dataDirectory: serve.dataFolder })).stderr).toContain('must be specified')
 })
 
 it('a copy to a second cluster needs an explicit source, but a comparison does not', async () => {

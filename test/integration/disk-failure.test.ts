@@ -2,28 +2,28 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { DiskErrorKind } from '../../broker-core/kafka/env/disk.ts'
-import { faultyDisk, type DiskOperation } from '../helpers/faulty/disk.ts'
+import { faultyDisk, type DiskOperation } from '../helpers/fakes/faulty-disk.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { describeLogDirs } from '../../broker-core/kafka/protocol/messages/35-describe-log-dirs.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   portOf,
   produceTo,
-  type Conversation,
+  type BrokerRequester,
   type TestTopic,
-} from '../helpers/broker-conversation.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 describe('the disk of a broker fails', () => {
   let cluster: InProcessCluster
-  let talk: Conversation
+  let talk: BrokerRequester
   let root: string
   /** Writes to paths that contain `part` fail with this error. */
   const broken: { part?: string; kind?: DiskErrorKind; operations?: readonly DiskOperation[] } = {}
@@ -51,7 +51,7 @@ describe('the disk of a broker fails', () => {
         }),
       }),
     })
-    talk = conversation()
+    talk = createBrokerRequester()
   }
   const folder = (nodeId: number, name: string) => join(root, `${nodeId}`, name)
   const topicNow = (name: string, isWanted: (topic: TestTopic) => boolean, port: () => number) =>

@@ -6,17 +6,17 @@ import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { describeLogDirs } from '../../broker-core/kafka/protocol/messages/35-describe-log-dirs.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
-  type Conversation,
+  type BrokerRequester,
   type TestTopic,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
-import { newDataFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { newDataFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 const root = newDataFolder()
 const small = join(root, 'small')
@@ -27,7 +27,7 @@ const isMounted =
 
 describe.runIf(isMounted)('a disk that is really full (needs root on Linux, to mount it)', () => {
   let cluster: InProcessCluster | undefined
-  let talk: Conversation
+  let talk: BrokerRequester
   afterEach(async () => {
     talk.close()
     await cluster?.close()
@@ -43,7 +43,7 @@ describe.runIf(isMounted)('a disk that is really full (needs root on Linux, to m
     const filler = join(small, 'filler')
     writeFileSync(filler, new Uint8Array(4 * 1024 * 1024))
     cluster = await startCluster({ brokers: 1, properties: { 'log.dirs': `${join(root, 'large')},${join(small, 'data')}` } })
-    talk = conversation()
+    talk = createBrokerRequester()
     const port = cluster.bootstrap[0]?.port ?? 0
     const topics: TestTopic[] = []
     for (const name of ['one', 'two']) topics.push(await createTopic(talk, port, { name, replicationFactor: 1 }))
@@ -88,7 +88,7 @@ describe.runIf(isMounted)('a disk that is really full (needs root on Linux, to m
       args: ['--no-ui', '--brokers', '1', '--override', 'brokerbench.log.reserve.bytes=0'],
     })
     onTestFinished(async () => void (await serve.stop()))
-    talk = conversation()
+    talk = createBrokerRequester()
     const port = Number(serve.bootstrap.split(':')[1])
     const topic = await createTopic(talk, port, { name: 'orders', replicationFactor: 1 })
     await produceTo(talk, port, topic, batchOf(['before']))

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { Admin, Consumer, Producer } from '../../broker-core/client/node/index.ts'
 import { defaultReserveBytes, spareFileName } from '../../src-main/local-cluster/data/disk-watch.ts'
-import { eventually } from '../helpers/broker-conversation.ts'
-import { startServe } from '../helpers/serve-process.ts'
-import { createSmallDisk, type SmallDisk } from '../helpers/small-disk.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startServe } from '../helpers/app/serve-process.ts'
+import { createSmallDisk, type SmallDisk } from '../helpers/fakes/small-disk.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const fewPartitions = ['offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1'].flatMap(it => [
   '--override',
@@ -23,10 +23,10 @@ async function serveOn({ folder, nodeArgs }: SmallDisk, brokers: number) {
     await serve.stop('SIGKILL')
   })
   const send = (topic: string, value: string) => producer.send({ topic, value })
-  const run = (...words: string[]) => runOurs([...words, '--data', folder])
+  const run = (...words: string[]) => runCli([...words, '--data', folder])
   const read = async (topic: string, count: number) => {
     const options = ['--from-beginning', '--isolation-level', 'read_committed', '--max-messages', `${count}`]
-    return (await runOurs(['console-consumer', '--bootstrap-server', serve.bootstrap, '--topic', topic, ...options])).stdout
+    return (await runCli(['console-consumer', '--bootstrap-server', serve.bootstrap, '--topic', topic, ...options])).stdout
   }
   return { ...serve, connection, admin, send, run, read }
 }

@@ -1,10 +1,10 @@
 import { connect } from 'node:tls'
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import { expect, it } from 'vitest'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { calmly } from '../helpers/sentences.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { slowPolling } from '../helpers/app/verdicts.ts'
 
-type Cluster = Awaited<ReturnType<typeof clusterOfLibrary>>
+type Cluster = Awaited<ReturnType<typeof startLibraryCluster>>
 
 const kafkaAt = (bootstrap: string, clientId: string, more: Partial<KafkaConfig> = {}) =>
   new Kafka({
@@ -20,7 +20,7 @@ const report = async (cluster: Cluster) =>
   (await cluster.findings()).map(it => `${it.level} ${it.id}: ${it.sentence} ${it.evidence}`).join('\n')
 
 it('names TLS, SASL and HTTP on a plaintext port, until a reset', async () => {
-  const cluster = await clusterOfLibrary({})
+  const cluster = await startLibraryCluster({})
   const fails = (more: Partial<KafkaConfig>) =>
     expect(kafkaAt(cluster.bootstrap, 'shop', more).admin().connect()).rejects.toThrow(/./)
   await fails({ ssl: true })
@@ -36,10 +36,10 @@ it('names TLS, SASL and HTTP on a plaintext port, until a reset', async () => {
 })
 
 it('names the host name that a rejected certificate lacks', async () => {
-  const cluster = await clusterOfLibrary({ security: true })
+  const cluster = await startLibraryCluster({ security: true })
   const [host, port] = (cluster.secured?.bootstrap ?? '').split(':')
   await new Promise(resolve => connect({ host, port: Number(port), servername: 'kafka.example' }).on('error', resolve))
-  await expect.poll(() => report(cluster), calmly).toContain('the host name kafka.example, which is not in the certificate')
+  await expect.poll(() => report(cluster), slowPolling).toContain('the host name kafka.example, which is not in the certificate')
 })
 
 /** Consumes a topic with a group of the same name, until the handler throws at `failsAt`. */
@@ -69,7 +69,7 @@ it('reports registry errors, and what is odd about the record at which a consume
     deleted: ['{"a":1}', null],
     ordinary: ['{"a":1}', '{"a":2}'],
   }
-  const cluster = await clusterOfLibrary({ schemaRegistry: true, topics: Object.keys(values) })
+  const cluster = await startLibraryCluster({ schemaRegistry: true, topics: Object.keys(values) })
   const call = async (path: string, type?: string) => {
     const body = {
       method: 'POST',
@@ -94,7 +94,7 @@ it('reports registry errors, and what is odd about the record at which a consume
   await Promise.all(Object.keys(values).map(topic => crashAt(cluster, topic, 1)))
   const sentences = async () => (await cluster.findings()).map(it => it.sentence).sort()
   await expect
-    .poll(sentences, calmly)
+    .poll(sentences, slowPolling)
     .toEqual([
       'A record in broken is malformed JSON.',
       'A record in cut does not match its schema.',

@@ -7,13 +7,13 @@ import { expect, it, onTestFinished } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { Finding } from '../../src-main/library/test-cluster/index.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { startProxiedBroker } from '../helpers/proxied-broker.ts'
-import { projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { projectFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
-const doctor = (...words: string[]) => runOurs(['doctor', ...words])
+const doctor = (...words: string[]) => runCli(['doctor', ...words])
 const weakAcks = (findings: readonly Finding[]) => findings.filter(it => it.id === 'weak-acks').flatMap(it => it.clients)
 
 async function write(bootstrap: string, clientId: string, acks: 1 | 'all'): Promise<void> {
@@ -24,7 +24,7 @@ async function write(bootstrap: string, clientId: string, acks: 1 | 'all'): Prom
 }
 
 it('reports the same findings to a test, the CLI and MCP, also after a kill, and none after a reset', async () => {
-  const cluster = await clusterOfLibrary({ brokers: 3, topics: [{ name: 'orders', partitions: 3 }] })
+  const cluster = await startLibraryCluster({ brokers: 3, topics: [{ name: 'orders', partitions: 3 }] })
   const address = ['--bootstrap-server', cluster.bootstrap.replaceAll('127.0.0.1', 'localhost')]
   await write(cluster.bootstrap, 'careful', 'all')
   expect(await cluster.findings()).toEqual([])
@@ -68,7 +68,7 @@ async function askedAsAgent(address: readonly string[]): Promise<unknown> {
 }
 
 it('does not hold against an application what a reset did to it', async () => {
-  const cluster = await clusterOfLibrary({ topics: [{ name: 'orders', partitions: 3 }, 'unread'] })
+  const cluster = await startLibraryCluster({ topics: [{ name: 'orders', partitions: 3 }, 'unread'] })
   const servers = { 'bootstrap.servers': cluster.bootstrap, logger: null }
   const producer = new Producer({ ...servers, 'client.id': 'shop' })
   onTestFinished(() => producer.close())
@@ -122,7 +122,7 @@ it('diagnoses another cluster from its offsets, and says what it could not see',
   const broker = await startProxiedBroker({ requiresPassword: () => false })
   onTestFinished(() => broker.close())
   const address = ['--bootstrap-server', broker.bootstrap]
-  await runOurs(['topics', ...address, '--create', '--topic', 'orders', '--partitions', '3'])
+  await runCli(['topics', ...address, '--create', '--topic', 'orders', '--partitions', '3'])
   await write(broker.bootstrap, 'careful', 'all')
   expect(await doctor(...address)).toMatchObject({ status: 0, stdout: expect.stringContaining('Only brokerbench proxy') })
   const admin = new Kafka({ brokers: [broker.bootstrap], logLevel: logLevel.NOTHING }).admin()

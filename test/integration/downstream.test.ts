@@ -1,8 +1,8 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench, openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 const connection = 'local'
 const toTraceparent = (id: number, span: string) => `00-${String(id + 1).padStart(32, 'a')}-${span.repeat(16)}-01`

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { edgeProperties, recordedResponses, sendEdgeRequests } from '../helpers/edge-requests.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
+import { edgeProperties, recordedResponses, sendEdgeRequests } from '../helpers/checks/edge-requests.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 /** Recorded by test/interop/java/edge-requests.test.ts. Our brokers convert static booleans to lower case when they start. */
 const ofKafka = JSON.parse(readFileSync(recordedResponses, 'utf8').replaceAll("'FALSE'", "'false'")) as Record<string, string>

@@ -5,11 +5,11 @@ import { deleteTopics } from '../../broker-core/client/admin/topics.ts'
 import { withFetch } from '../../src-main/records/reading/cache/batch-cache.ts'
 import { fetch } from '../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { readWriteSample } from '../../src-main/records/produce/write-check/write-sample.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import { springLetters } from '../helpers/recorded-dead-letters.ts'
-import { topicsOn } from '../helpers/topics-on.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { createSpringDeadLetters } from '../helpers/data/recorded-dead-letters.ts'
+import { createTopicClient } from '../helpers/clients/topic-client.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 let cluster: InProcessCluster
 let bootstrap = ''
@@ -38,7 +38,7 @@ async function openBench(subjects: readonly string[]) {
   onTestFinished(() => bench.close())
   const settings = { name: 'test', bootstrap: [bootstrap], readOnly: false, isKept: false, registry: { url } }
   const { id: connection } = await bench.call('connections.add', settings)
-  const topics = topicsOn(bootstrap)
+  const topics = createTopicClient(bootstrap)
   const readHex = async (topic: string) => (await topics.read(topic)).map(it => Buffer.from(it.value ?? []).toString('hex'))
   return { bench, connection, topics, readHex }
 }
@@ -64,7 +64,7 @@ it('restores the types of an export with envelopes, and rejects an ambiguous one
 it('encodes copied and replayed text', async () => {
   const { bench, connection, topics, readHex } = await openBench(['copied-value', 'replayed-value'])
   await Promise.all(['failed', 'copied', 'replayed'].map(topic => topics.create(topic, 1)))
-  const failed = springLetters([{ topic: 'replayed', partition: 0, offset: 0 }])
+  const failed = createSpringDeadLetters([{ topic: 'replayed', partition: 0, offset: 0 }])
   await topics.write(
     'failed',
     failed.map(it => ({ ...it, value: json })),
@@ -77,7 +77,7 @@ it('encodes copied and replayed text', async () => {
 })
 
 it('samples a topic once, unless it was empty or has been recreated', async () => {
-  const topics = topicsOn(bootstrap)
+  const topics = createTopicClient(bootstrap)
   let fetches = 0
   const client = withFetch(topics.client, (request, to, options) => {
     fetches += 1

@@ -2,8 +2,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { startProxiedBroker } from '../helpers/proxied-broker.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const requestBytesMax = 1_046_528
 

@@ -1,11 +1,11 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 it('explains in doctor what clients that have exited did to their topics, and fails nothing', async () => {
-  const cluster = await clusterOfLibrary({ topics: [{ name: 'orders', partitions: 2 }, 'drafts'] })
-  const doctor = (...words: string[]) => runOurs(['doctor', '-b', cluster.bootstrap, ...words])
+  const cluster = await startLibraryCluster({ topics: [{ name: 'orders', partitions: 2 }, 'drafts'] })
+  const doctor = (...words: string[]) => runCli(['doctor', '-b', cluster.bootstrap, ...words])
   const explain = async (topic: string) => (await doctor('--topic', topic)).stdout
   const kafka = new Kafka({ clientId: 'shop', brokers: [cluster.bootstrap], logLevel: logLevel.NOTHING })
   const admin = kafka.admin()

@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { checkTargetFolder, fillFolder, writeExport } from '../../src-main/local-cluster/to-kafka/write-export.ts'
-import { reallyIgnoresCase, RuledFolder, ruleSets } from '../helpers/file-rules.ts'
+import { reallyIgnoresCase, RuledFolder, ruleSets } from '../helpers/fakes/ruled-folder.ts'
 import { readSourceCluster } from '../../src-main/local-cluster/to-kafka/source-cluster.ts'
 import { readMetadata } from '../../src-main/local-cluster/to-kafka/stored-metadata.ts'
-import { runBuilt, scratchFolder, servicesIn } from '../helpers/exported-cluster.ts'
-import { recordingFolder } from '../helpers/recorded-directories.ts'
+import { runBuilt, scratchFolder, servicesIn } from '../helpers/clusters/exported-cluster.ts'
+import { recordingFolder } from '../helpers/data/recorded-directories.ts'
 
 /** `interop/java` has the tests in which Apache Kafka runs an export. */
 const env = nodeEnv({ logger: { write: () => undefined } })

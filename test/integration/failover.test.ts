@@ -2,27 +2,27 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { describeQuorum } from '../../broker-core/kafka/protocol/messages/55-describe-quorum.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
-  type Conversation,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+  type BrokerRequester,
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 const metadataPartition = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
 
-async function quorum(talk: Conversation, port: number) {
+async function quorum(talk: BrokerRequester, port: number) {
   const answer = await talk.call(port, describeQuorum, metadataPartition)
   return answer.topics[0]?.partitions[0]
 }
 
 describe('a broker that stops or is killed', () => {
   let cluster: InProcessCluster
-  let talk: Conversation
+  let talk: BrokerRequester
   const portOfNode = (nodeId: number) => cluster.bootstrap[nodeId - 1]?.port ?? 0
   const others = (nodeId: number) => [1, 2, 3].filter(id => id !== nodeId)
   afterEach(async () => {
@@ -34,7 +34,7 @@ describe('a broker that stops or is killed', () => {
   async function failover(end: (nodeId: number) => Promise<void>, isController: boolean): Promise<void> {
     // No session ends during the test, so the cluster has to notice in another way that the leader is gone.
     cluster = await startCluster({ properties: { 'broker.session.timeout.ms': '600000' } })
-    talk = conversation()
+    talk = createBrokerRequester()
     const controllerId = (await quorum(talk, portOfNode(1)))?.leaderId ?? -1
     const topic = await createTopic(talk, portOfNode(1), { name: 't', partitions: 3 })
     const partition = topic.partitions.find(each => (each.leaderId === controllerId) === isController)

@@ -11,8 +11,8 @@ import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { updateFeatures } from '../../broker-core/kafka/protocol/messages/57-update-features.ts'
 import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/brokers/broker-thread.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const env = nodeEnv({ logger: { write() {} } })
 const built = join(projectFolder, 'out', 'main')

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { disturb } from '../helpers/disturbed-cluster.ts'
-import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { disturb } from '../helpers/clusters/disturbed-cluster.ts'
+import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 // Each test is one row of the table in docs/guides/clusters.md: one disturbance, while seven activities are running.
 

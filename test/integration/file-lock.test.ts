@@ -5,7 +5,7 @@ import { closeSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
-import { newDataFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 const isLocked = (path: string) => spawnSync('flock', ['-n', path, 'true']).status === 1
 

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { listImportJournals } from '../../src-main/settings/directories.ts'
-import { type FileRules, RuledFolder, ruleSets } from '../helpers/file-rules.ts'
-import { batchAt, topicOf, writeBundle } from '../helpers/made-slice.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { type FileRules, RuledFolder, ruleSets } from '../helpers/fakes/ruled-folder.ts'
+import { batchAt, topicOf, writeBundle } from '../helpers/data/slices.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const connection = 'local'
 const never = new AbortController().signal

@@ -7,9 +7,9 @@ import { encodeRequest } from '../../broker-core/kafka/protocol/frames.ts'
 import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
 import { mapConcurrently } from '../../src-main/base/scheduling/async.ts'
 import type { Cluster } from '../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const env = steadyEnv()
 
@@ -45,7 +45,7 @@ async function sendAlone(port: number, request: readonly Uint8Array[], sockets: 
 }
 
 async function start(properties: Record<string, number> = {}) {
-  const cluster = await clusterOfLibrary({ brokers: 3, topics: ['orders'], properties })
+  const cluster = await startLibraryCluster({ brokers: 3, topics: ['orders'], properties })
   const sockets: Socket[] = []
   const closeAll = () => Promise.all(sockets.splice(0).map(it => it.closed || once(it.destroy(), 'close'))).then(() => undefined)
   onTestFinished(closeAll)
@@ -56,7 +56,7 @@ async function start(properties: Record<string, number> = {}) {
 }
 
 async function leaderOf({ bootstrap }: Cluster): Promise<number> {
-  const { stdout } = await runOurs(['topics', '-b', bootstrap, '--describe', '--topic', 'orders'])
+  const { stdout } = await runCli(['topics', '-b', bootstrap, '--describe', '--topic', 'orders'])
   return Number(/Leader: (\d)/.exec(stdout)?.[1])
 }
 
@@ -94,7 +94,7 @@ it('names ten clients with one id once, and keeps an id that is HTML as text, cu
   await closeAll()
   expect((await named()).sort()).toEqual([html, `${'x'.repeat(199)}…`])
   expect((await cluster.findings()).filter(it => it.level === 'problem')).toEqual([])
-  expect((await runOurs(['doctor', '-b', cluster.bootstrap])).stdout).toContain(`risk: ${html} uses acks=`)
+  expect((await runCli(['doctor', '-b', cluster.bootstrap])).stdout).toContain(`risk: ${html} uses acks=`)
 })
 
 it('finds no problem in a response of 100 MB', async () => {

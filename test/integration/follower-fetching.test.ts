@@ -1,21 +1,21 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   portOf,
   produceTo,
-} from '../helpers/broker-conversation.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
 import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 describe('consumers that read from the nearest replica', () => {
   let cluster: InProcessCluster
-  const talk = conversation()
+  const talk = createBrokerRequester()
   beforeAll(async () => {
     cluster = await startCluster({
       properties: {
@@ -48,7 +48,7 @@ describe('consumers that read from the nearest replica', () => {
     })
     expect(await fetchFrom(talk, leaderPort(topic), topic, 0)).toMatchObject({ preferredReadReplica: -1, values: ['a'] })
     await expect.poll(() => fetchFrom(talk, portOf(topic, near), topic, 0)).toMatchObject({ values: ['a'] })
-    const reader = conversation()
+    const reader = createBrokerRequester()
     const waiting = fetchFrom(reader, portOf(topic, near), topic, 1, { rack: `rack-${near}`, maxWaitMs: 10_000 })
     await produceTo(talk, leaderPort(topic), topic, batchOf(['b']))
     expect(await waiting).toMatchObject({ error: 'NONE', values: ['b'], preferredReadReplica: -1 })

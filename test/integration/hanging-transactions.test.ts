@@ -5,14 +5,21 @@ import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { abortHangingTransaction, describeProducers } from '../../broker-core/client/admin/transactions.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { eventually, textOf } from '../helpers/broker-conversation.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { endsOf, type Forgetful, forgetfulProducer, openTransaction, writeUnannounced } from '../helpers/unannounced-writes.ts'
-import { openTransactionScene } from '../helpers/transaction-scene.ts'
-import { comparableScene, recordedScene, seenByWorkbench } from '../helpers/transactions-seen.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { textOf } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import {
+  endsOf,
+  type UnannouncedProducer,
+  createUnannouncedProducer,
+  openTransaction,
+  writeUnannounced,
+} from '../helpers/clients/unannounced-writes.ts'
+import { openSampleTransactions } from '../helpers/checks/sample-transactions.ts'
+import { toComparableTransactions, readRecordedTransactions, listedByWorkbench } from '../helpers/checks/listed-transactions.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 /** Set to test against another running cluster, for example a real Apache Kafka, to compare the behaviour. */
 const foreign = process.env.KAFKA_BOOTSTRAP
@@ -37,7 +44,7 @@ afterAll(async () => {
   await cluster?.close()
 })
 
-const write = (producer: Forgetful, value: string) => writeUnannounced(client, at, producer, value)
+const write = (producer: UnannouncedProducer, value: string) => writeUnannounced(client, at, producer, value)
 const ends = () => endsOf(client, at)
 
 const verification = async (value: string) =>
@@ -56,8 +63,8 @@ async function read(isolation: 'read_committed' | 'read_uncommitted', count: num
 
 describe(`hanging transactions on ${foreign ?? 'our broker'}`, () => {
   it('TXN-20, TXN-35, TXN-12: hanging transactions arise only without verification, are listed, and end with abort markers; then the LSO advances', async () => {
-    const forgetful = await forgetfulProducer(client, `forgetful-${run}`)
-    const nobody = await forgetfulProducer(client, `nobody-${run}`, false)
+    const forgetful = await createUnannouncedProducer(client, `forgetful-${run}`)
+    const nobody = await createUnannouncedProducer(client, `nobody-${run}`, false)
     expect(await write(forgetful, 'refused')).toBe('INVALID_TXN_STATE')
     expect(await ends()).toEqual({ stable: 0, end: 0 })
 
@@ -111,7 +118,7 @@ describe(`hanging transactions on ${foreign ?? 'our broker'}`, () => {
   it('TXN-20: verification takes effect at once when it is switched on again', async () => {
     await verification('true')
     let tries = 0
-    const lateWrite = async () => await write(await forgetfulProducer(client, `late-${run}-${tries++}`), 'late')
+    const lateWrite = async () => await write(await createUnannouncedProducer(client, `late-${run}-${tries++}`), 'late')
     await eventually(async () => ((await lateWrite()) === 'INVALID_TXN_STATE' ? true : undefined), 'verification is on')
     const { end } = await ends()
     expect(await lateWrite()).toBe('INVALID_TXN_STATE')
@@ -161,9 +168,11 @@ describe(`hanging transactions on ${foreign ?? 'our broker'}`, () => {
   it("the workbench shows the numbers that Kafka's own tool prints for the same transactions on Apache Kafka", async () => {
     const workbench = openWorkbenchOn(bootstrap)
     onTestFinished(() => workbench.close())
-    const scene = await openTransactionScene(client)
+    const scene = await openSampleTransactions(client)
     const { call, connection } = workbench
-    expect(comparableScene(seenByWorkbench(await call('transactions.list', { connection })))).toEqual(recordedScene())
+    expect(toComparableTransactions(listedByWorkbench(await call('transactions.list', { connection })))).toEqual(
+      readRecordedTransactions(),
+    )
     await scene.close()
   })
 })

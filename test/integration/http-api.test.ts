@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ConfigResourceTypes, Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
-import { serveEphemeral } from '../helpers/http-api.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { httpOperations } from '../openapi/document.ts'
+import { serveEphemeral } from '../helpers/app/http-api.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { httpOperations } from '../helpers/app/openapi/document.ts'
 
 it('serve --ephemeral offers every call as the OpenAPI file describes it', async () => {
   const cluster = await serveEphemeral(['--topic', 'orders:2', '--topic-config', 'orders:cleanup.policy=compact,delete'])

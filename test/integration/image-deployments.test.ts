@@ -8,9 +8,9 @@ import {
   type Image,
   outputOf,
   type RunningContainer,
-} from '../helpers/image/containers.ts'
-import { type Client, deployments, type Service, type Variables } from '../helpers/image/deployments.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+} from '../helpers/clusters/image/containers.ts'
+import { type Client, deployments, type Service, type Variables } from '../helpers/clusters/image/deployments.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const missing = containersMissing()
 beforeEach(context => {

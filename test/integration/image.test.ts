@@ -7,9 +7,9 @@ import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { serverProperties } from '../../packaging/image/settings.mjs'
 import { parseJavaProperties } from '../../src-main/shared/text/java-properties.ts'
-import { createApiClient } from '../helpers/http-api.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
+import { createApiClient } from '../helpers/app/http-api.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 /** The image's settings without any variable, as arguments, with other ports and another directory. */
 function defaultsAt(port: number, logs: string): readonly string[] {

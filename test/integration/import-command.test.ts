@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Cluster, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 const folder = newDataFolder()
@@ -19,7 +19,7 @@ afterAll(async () => {
 
 function importText(name: string, text: string, topic: string, ...flags: string[]) {
   writeFileSync(join(folder, name), text)
-  return runOurs(['import', join(folder, name), '-b', cluster.bootstrap, '--topic', topic, ...flags])
+  return runCli(['import', join(folder, name), '-b', cluster.bootstrap, '--topic', topic, ...flags])
 }
 
 const failure = (text: string) => ({ status: 1, stdout: '', stderr: expect.stringContaining(text) })
@@ -73,7 +73,7 @@ describe('a command that is writing', () => {
       Array.from({ length: records }, () => ({ value: 'x' })),
     )
     await cluster.snapshot('before')
-    const copy = runOurs(['copy', 'source', '-b', cluster.bootstrap, '--to-topic', 'target', '--rate', '10records'])
+    const copy = runCli(['copy', 'source', '-b', cluster.bootstrap, '--to-topic', 'target', '--rate', '10records'])
     await cluster.waitForRecords('target', 3)
     await event()
     return await copy

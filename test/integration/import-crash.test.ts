@@ -7,8 +7,8 @@ import { describeTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { listImportJournals } from '../../src-main/settings/directories.ts'
-import { batchAt, topicOf, writeBundle } from '../helpers/made-slice.ts'
-import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { batchAt, topicOf, writeBundle } from '../helpers/data/slices.ts'
+import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 it('the start after kill -9 during an import removes its topic and schema, and says so', async () => {
   const folder = newDataFolder()

@@ -3,15 +3,15 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { orderSchemaVersions } from '../../src-main/cli/own/project/init-schemas.ts'
 import { readProject } from '../../src-main/settings/project/read-project.ts'
-import { moveDataDirectory } from '../helpers/platform.ts'
-import { newDataFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { moveDataDirectory } from '../helpers/system/platform.ts'
+import { newDataFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 function createFolder() {
   const folder = newDataFolder()
   onTestFinished(() => removeDataFolder(folder))
   const { env } = moveDataDirectory(join(folder, 'home'))
-  const init = (...words: string[]) => runOurs(['init', folder, ...words], '', { environment: name => env[name] })
+  const init = (...words: string[]) => runCli(['init', folder, ...words], '', { environment: name => env[name] })
   return { folder, file: join(folder, 'brokerbench.yaml'), init }
 }
 
@@ -43,7 +43,7 @@ it('takes topics and schemas from a cluster', async () => {
   })
   const registry = /registry=(\S+)/.exec(serve.readyLine)?.[1] ?? ''
   const create = '--create --topic orders --partitions 2 --config min.insync.replicas=2 --config cleanup.policy=compact'
-  await runOurs(['topics', '-b', serve.bootstrap, ...create.split(' ')])
+  await runCli(['topics', '-b', serve.bootstrap, ...create.split(' ')])
   const money = { name: 'Money', subject: '../money' }
   for (const [subject, schema, references] of [
     [money.subject, { type: 'enum', name: 'Money', symbols: ['EUR'] }, []],

@@ -8,19 +8,19 @@ import { describeQuorum } from '../../broker-core/kafka/protocol/messages/55-des
 import { unregisterBroker } from '../../broker-core/kafka/protocol/messages/64-unregister-broker.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
-  type Conversation,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+  type BrokerRequester,
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 let cluster: InProcessCluster
-let talk: Conversation
+let talk: BrokerRequester
 afterEach(async () => {
   talk.close()
   await cluster.close()
@@ -28,7 +28,7 @@ afterEach(async () => {
 
 it('LEAD-09: a broker joins a running cluster as an observer of its quorum and takes over replicas; another one is retired', async () => {
   cluster = await startCluster({ brokers: 3, observers: 1 })
-  talk = conversation()
+  talk = createBrokerRequester()
   const port = (nodeId: number) => cluster.bootstrap[nodeId - 1]?.port ?? 0
   const topic = await createTopic(talk, port(1), { name: 't' })
   expect(await produceTo(talk, leaderPort(topic), topic, batchOf(['kept']))).toMatchObject({ error: 'NONE' })
@@ -71,7 +71,7 @@ it('LEAD-09: a broker joins a running cluster as an observer of its quorum and t
 
 it('LEAD-06: a broker that returns with an empty disk copies everything again', async () => {
   cluster = await startCluster()
-  talk = conversation()
+  talk = createBrokerRequester()
   const port = (nodeId: number) => cluster.bootstrap[nodeId - 1]?.port ?? 0
   const topic = await createTopic(talk, port(1), { name: 't', partitions: 3, configs: { 'min.insync.replicas': '2' } })
   for (const partition of [0, 1, 2]) {
@@ -109,7 +109,7 @@ it('controllers and brokers may be different nodes; the quorum then survives the
     observers: 3,
     propertiesOf: nodeId => (isController(nodeId) ? { 'process.roles': 'controller' } : {}),
   })
-  talk = conversation()
+  talk = createBrokerRequester()
   await Promise.all([4, 5, 6].map(async nodeId => (await cluster.start(nodeId)).ready))
   await cluster.caughtUp()
   const port = (nodeId: number) => cluster.bootstrap[nodeId - 1]?.port ?? 0

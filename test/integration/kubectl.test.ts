@@ -13,12 +13,12 @@ import { noSecrets } from '../../src-main/connections/connection-secrets.ts'
 import { testConnection } from '../../src-main/connections/test-connection.ts'
 import { tunneledNetwork } from '../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../src-main/connections/tunnels/open-tunnel.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { hiddenCluster } from '../helpers/tunnels/hidden-cluster.ts'
-import { isAlive, scratchFolder } from '../helpers/tunnels/servers.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { hiddenCluster } from '../helpers/clusters/tunnels/hidden-cluster.ts'
+import { isAlive, scratchFolder } from '../helpers/clusters/tunnels/servers.ts'
 
-const fakeKubectl = fileURLToPath(new URL('../helpers/tunnels/kubectl.mjs', import.meta.url))
+const fakeKubectl = fileURLToPath(new URL('../helpers/clusters/tunnels/kubectl.mjs', import.meta.url))
 const staging: KubectlSettings = { kind: 'kubectl', context: 'staging', namespace: null }
 const podOf = (id: number) => ({ host: `kafka-${id}.brokers.shop.svc.cluster.local`, port: 9092 })
 

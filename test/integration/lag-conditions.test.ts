@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { readPartition } from '../../broker-core/client/reading/read-partition.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { lagClusterProperties, LagTable } from '../helpers/lag-conditions.ts'
-import { calmly } from '../helpers/sentences.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { lagClusterProperties, LagTable } from '../helpers/checks/lag-conditions.ts'
+import { slowPolling } from '../helpers/app/verdicts.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 // These conditions need the host of the local cluster. The others are in simulated/lag-conditions.test.ts.
 
@@ -37,7 +37,7 @@ it('a consumer that never commits has a lag by fetch position', async () => {
   })
   await table.produce('events', 40)
   await expect
-    .poll(() => bench.call('groups.fetchLags', { connection }), calmly)
+    .poll(() => bench.call('groups.fetchLags', { connection }), slowPolling)
     .toEqual([{ name: 'test', topic: 'events', lag: { kind: 'exact', records: 40 } }])
 })
 

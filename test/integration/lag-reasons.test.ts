@@ -4,13 +4,13 @@ import { alterShareOffsets } from '../../broker-core/client/admin/share-offsets.
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { text } from '../helpers/broker-conversation.ts'
-import { startConsuming } from '../helpers/consuming-program.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { calmly } from '../helpers/sentences.ts'
-import { shareWorker } from '../helpers/share-worker.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { text } from '../helpers/clients/broker-requests.ts'
+import { startConsuming } from '../helpers/clients/consuming-program.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { slowPolling } from '../helpers/app/verdicts.ts'
+import { shareWorker } from '../helpers/clients/share-worker.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 let cluster: InProcessCluster
 let bootstrap: string
@@ -31,7 +31,7 @@ afterAll(async () => {
   await cluster?.close()
 })
 
-const run = (name: string, line: string) => runOurs([name, '--bootstrap-server', bootstrap, ...line.split(' ')], '')
+const run = (name: string, line: string) => runCli([name, '--bootstrap-server', bootstrap, ...line.split(' ')], '')
 const commit = (topic: string, offset: number) => alterGroupOffsets(client, topic, [{ topic, partition: 0, offset }])
 
 it('lag names an open transaction, and does not call its marker a waiting record', async () => {
@@ -46,10 +46,10 @@ it('lag names an open transaction, and does not call its marker a waiting record
   const member = startConsuming(client, { 'group.id': topic, 'enable.auto.commit': false }, [topic])
   onTestFinished(() => member.crash())
   await expect.poll(() => member.status().assignment).toHaveLength(1)
-  await expect.poll(reason, calmly).toMatch(/^payments: An open transaction is blocking payments-0\. billing last produced /)
+  await expect.poll(reason, slowPolling).toMatch(/^payments: An open transaction is blocking payments-0\. billing last produced /)
   await writer.commitTransaction()
   await member.consumer.commitSync([{ topic, partition: 0, offset: 1 }])
-  await expect.poll(reason, calmly).toMatch(/^payments: The group is keeping up\..* Its lag consists of transaction markers/)
+  await expect.poll(reason, slowPolling).toMatch(/^payments: The group is keeping up\..* Its lag consists of transaction markers/)
   expect((await run('lag', `--group ${topic}`)).stdout).toMatch(/^GROUP +TOPIC +PARTITIONS +LAG\npayments +payments +1 +1\n$/)
 })
 
@@ -57,7 +57,7 @@ it('lag shows a share group only if it is named, or with --share-groups', async 
   const topic = 'jobs'
   const group = 'workers'
   await run('topics', `--create --topic ${topic} --partitions 1`)
-  await runOurs(['console-producer', '--bootstrap-server', bootstrap, '--topic', topic], 'a\nb\nc\nd\n')
+  await runCli(['console-producer', '--bootstrap-server', bootstrap, '--topic', topic], 'a\nb\nc\nd\n')
   await commit(topic, 3)
   await alterShareOffsets(client, group, [{ topic, partition: 0, offset: 1 }])
   const readRows = async (line: string) =>
@@ -74,7 +74,7 @@ it('lag shows a share group only if it is named, or with --share-groups', async 
   const records = await member.poll()
   records.at(-1)?.end('accept')
   await member.commit()
-  await expect.poll(() => readRows(`--json --group ${group}`), calmly).toEqual([{ ...shareRow, lag: 2 }])
+  await expect.poll(() => readRows(`--json --group ${group}`), slowPolling).toEqual([{ ...shareRow, lag: 2 }])
   const { stdout, stderr } = await run('lag', `--group ${group}`)
   expect(stdout).toMatch(/^workers +jobs +1 +2$/m)
   expect(stderr).toMatch(/^workers: /)
@@ -83,10 +83,10 @@ it('lag shows a share group only if it is named, or with --share-groups', async 
 it('lag --since rebuilds the lag that nobody has sampled', async () => {
   const topic = 'refunds'
   await run('topics', `--create --topic ${topic} --partitions 1`)
-  await runOurs(['console-producer', '--bootstrap-server', bootstrap, '--topic', topic], 'a\nb\nc\n')
+  await runCli(['console-producer', '--bootstrap-server', bootstrap, '--topic', topic], 'a\nb\nc\n')
   await commit(topic, 1)
   const readSamples = async () => JSON.parse((await run('lag', `--group ${topic} --since 1m --json`)).stdout)[0].samples
-  await expect.poll(readSamples, calmly).toContainEqual(expect.objectContaining({ lag: 2, source: 'rebuilt' }))
+  await expect.poll(readSamples, slowPolling).toContainEqual(expect.objectContaining({ lag: 2, source: 'rebuilt' }))
   expect((await run('lag', '--since 1m')).stdout).toMatch(/^refunds: the highest lag/m)
   expect((await run('lag', '--group nobody --since 1m')).stderr).toMatch(/nobody/)
   expect((await run('lag', '--since 1m --watch')).stderr).toContain('give --since or --watch, not both')

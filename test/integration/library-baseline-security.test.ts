@@ -7,16 +7,16 @@ import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
 import { Admin, Consumer, Producer } from '../../src-main/library/client/index.ts'
 import { setQuota } from '../../src-main/admin/access/access-control.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { anonymousClient, denyEverything, withOpenAuthorizer } from '../helpers/denying-acls.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { anonymousClient, denyEverything, withOpenAuthorizer } from '../helpers/clusters/denying-acls.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const allBrokers = { type: 'broker', name: '' } as const
 
 it('restarts brokers while ACLs and connection limits refuse everybody', async () => {
   const port = await freePortRun(3)
-  const cluster = await clusterOfLibrary({ brokers: 3, port, topics: ['orders'], properties: withOpenAuthorizer })
+  const cluster = await startLibraryCluster({ brokers: 3, port, topics: ['orders'], properties: withOpenAuthorizer })
   expect(cluster.bootstrap).toBe([port, port + 1, port + 2].map(each => `127.0.0.1:${each}`).join())
   const servers = { 'bootstrap.servers': cluster.bootstrap, logger: null }
   const client = anonymousClient(cluster)
@@ -35,7 +35,7 @@ it('restarts brokers while ACLs and connection limits refuse everybody', async (
 })
 
 it('is not held up by the ACLs and quotas of its baseline', async () => {
-  const cluster = await clusterOfLibrary({ topics: [{ name: 'orders', partitions: 2 }], properties: withOpenAuthorizer })
+  const cluster = await startLibraryCluster({ topics: [{ name: 'orders', partitions: 2 }], properties: withOpenAuthorizer })
   const servers = { 'bootstrap.servers': cluster.bootstrap, logger: null }
   const client = anonymousClient(cluster)
   await cluster.snapshot('open')
@@ -61,7 +61,7 @@ it('is not held up by the ACLs and quotas of its baseline', async () => {
 
 it('imports its bundle again although the baseline denies everything', async () => {
   const from = join(projectFolder, 'test', 'fixtures', 'bundles', 'format-1.bundle')
-  const cluster = await clusterOfLibrary({ from, properties: withOpenAuthorizer })
+  const cluster = await startLibraryCluster({ from, properties: withOpenAuthorizer })
   await denyEverything(anonymousClient(cluster))
   await cluster.reset()
   await cluster.stopBroker(1)
@@ -70,7 +70,7 @@ it('imports its bundle again although the baseline denies everything', async () 
 })
 
 it('restores the passwords of the set-up, and does not bring back a user whom the set-up deleted', async () => {
-  const cluster = await clusterOfLibrary({ security: true })
+  const cluster = await startLibraryCluster({ security: true })
   const { bootstrap, ca } = cluster.secured ?? expect.fail('there is no secured listener')
   const client = anonymousClient(cluster)
   await using admin = new Admin({ 'bootstrap.servers': cluster.bootstrap, logger: null })

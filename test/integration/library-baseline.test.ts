@@ -5,15 +5,15 @@ import { createTopics, listTopics } from '../../broker-core/client/admin/topics.
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { Admin, Producer } from '../../src-main/library/client/index.ts'
 import type { Cluster } from '../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { anonymousClient, denyEverything, withOpenAuthorizer } from '../helpers/denying-acls.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { anonymousClient, denyEverything, withOpenAuthorizer } from '../helpers/clusters/denying-acls.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
 
 const allBrokers = { type: 'broker', name: '' } as const
 
 it('keeps the settings of a set-up that has also produced records, until setBaseline replaces them', async () => {
   const port = await freePortRun(1)
-  const cluster = await clusterOfLibrary({ topics: ['orders'], port })
+  const cluster = await startLibraryCluster({ topics: ['orders'], port })
   expect(cluster.bootstrap).toBe(`127.0.0.1:${port}`)
   const servers = { 'bootstrap.servers': cluster.bootstrap, logger: null }
   await using admin = new Admin(servers)
@@ -42,7 +42,7 @@ it('keeps the settings of a set-up that has also produced records, until setBase
 })
 
 it('resets despite ACLs that deny everything, and keeps denying it to the clients of the test', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['orders'], properties: withOpenAuthorizer })
+  const cluster = await startLibraryCluster({ topics: ['orders'], properties: withOpenAuthorizer })
   const client = anonymousClient(cluster)
   await cluster.setBaseline()
   await createTopics(client, [{ name: 'left-over' }])
@@ -64,7 +64,7 @@ it('resets despite ACLs that deny everything, and keeps denying it to the client
 it('names the option port if that port is in use', async () => {
   const other = await nodeEnv().network.listen({ host: '127.0.0.1', port: 0 }, socket => socket.destroy())
   onTestFinished(() => other.close())
-  await expect(clusterOfLibrary({ port: other.port })).rejects.toThrow(
+  await expect(startLibraryCluster({ port: other.port })).rejects.toThrow(
     `port ${other.port} on 127.0.0.1 is already in use: stop the other program, or choose another port with the option port`,
   )
 })

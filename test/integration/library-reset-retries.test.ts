@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { Consumer, Producer } from '../../src-main/library/client/index.ts'
 import type { Cluster } from '../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
 
 const fault = { api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS' }
 const settingsFor = ({ bootstrap }: Cluster) => ({ 'bootstrap.servers': bootstrap, 'client.id': 'billing', logger: null })
@@ -9,7 +9,7 @@ const listReported = async (cluster: Cluster) =>
   (await cluster.findings()).filter(({ id }) => id === 'record-from-earlier-test').flatMap(({ clients }) => clients)
 
 it('drains a retry past a waiting consumer, cancels its own send, and accepts old timestamps afterwards', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['orders'] })
+  const cluster = await startLibraryCluster({ topics: ['orders'] })
   const consumer = new Consumer({ ...settingsFor(cluster), 'group.id': 'billing', 'auto.offset.reset': 'earliest' })
   consumer.subscribe('orders')
   const seen: string[] = []
@@ -39,7 +39,7 @@ it('drains a retry past a waiting consumer, cancels its own send, and accepts ol
 })
 
 it('reports a retry that arrives after the reset, with its client', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['orders'] })
+  const cluster = await startLibraryCluster({ topics: ['orders'] })
   // Sending the same batch by hand puts the retry after the reset, however long that takes.
   const send = async (timestamp: number) => {
     await using producer = new Producer({ ...settingsFor(cluster), 'enable.idempotence': false, retries: 0 })

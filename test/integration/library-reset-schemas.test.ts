@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
 
 it('returns the schema registry to the baseline only on request, and keeps the ids that an application has cached', async () => {
-  const cluster = await clusterOfLibrary({ schemaRegistry: true })
+  const cluster = await startLibraryCluster({ schemaRegistry: true })
   const send = async (method: string, path: string, body?: object) => {
     const headers = { 'Content-Type': 'application/json' }
     const response = await fetch(`${cluster.schemaRegistryUrl}/${path}`, { method, headers, body: JSON.stringify(body) })

@@ -6,9 +6,9 @@ import { shareOffsets } from '../../broker-core/client/admin/share-offsets.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { Admin, Producer } from '../../src-main/library/client/index.ts'
 import type { Cluster, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { shareWorker } from '../helpers/share-worker.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { shareWorker } from '../helpers/clients/share-worker.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 

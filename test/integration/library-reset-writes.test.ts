@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 const connection = 'local'
 const toError = (pending: Promise<unknown>) => pending.catch((error: unknown) => error)
 
 it('a reset ends the writes of the workbench and of the library, and a restore does too', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['parcels'] })
+  const cluster = await startLibraryCluster({ topics: ['parcels'] })
   const bench = await connectWorkbench(cluster.workbenchUrl)
   onTestFinished(() => bench.close())
   await cluster.snapshot('empty')

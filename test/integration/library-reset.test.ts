@@ -7,9 +7,9 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { Admin, Consumer, Producer, propertiesFromFile } from '../../src-main/library/client/index.ts'
 import type { Cluster, startCluster } from '../../src-main/library/test-cluster/index.ts'
 import { listQuotas, setQuota } from '../../src-main/admin/access/access-control.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { Consumer, Producer } from '../../src-main/library/client/index.ts'
 import type { Cluster, WaitOptions } from '../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const steps = readFileSync(join(projectFolder, 'test', 'fixtures', 'wait-steps.txt'), 'utf8')
   .split('\n')
@@ -49,7 +49,7 @@ async function runStep(cluster: Cluster, [call, name = '', words = '']: readonly
 }
 
 it('passes the steps that all packages share', async () => {
-  const cluster = await clusterOfLibrary({ topics: [{ name: 'orders', partitions: 3 }, 'payments'] })
+  const cluster = await startLibraryCluster({ topics: [{ name: 'orders', partitions: 3 }, 'payments'] })
   startBilling(cluster)
   expect(steps).not.toEqual([])
   for (const step of steps) {

@@ -3,9 +3,9 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { Consumer, ShareConsumer } from '../../src-main/library/client/index.ts'
 import type { Cluster } from '../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { serveEphemeral } from '../helpers/http-api.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { serveEphemeral } from '../helpers/app/http-api.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 // The decisions of the waits are tested in test/unit/library. These tests cover what they read from a real cluster.
 
@@ -32,7 +32,7 @@ function keepPolling(consumer: { poll(timeoutMs: number): Promise<unknown>; clos
 }
 
 it('counts neither markers nor aborted records, and waits for an open transaction', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['orders'] })
+  const cluster = await startLibraryCluster({ topics: ['orders'] })
   const producer = kafkaOf(cluster).producer({ transactionalId: 'shop', createPartitioner: Partitioners.DefaultPartitioner })
   await producer.connect()
   onTestFinished(() => producer.disconnect())
@@ -60,7 +60,7 @@ it('counts neither markers nor aborted records, and waits for an open transactio
 })
 
 it('a wait outlasts the restart of a broker, but not a reset, a restore or the cluster', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['orders'] })
+  const cluster = await startLibraryCluster({ topics: ['orders'] })
   const waitForOrder = () => cluster.waitForRecords('orders', 1, { timeoutMs: 100_000 }).catch((error: unknown) => error)
   await cluster.snapshot('empty')
   const waiting = waitForOrder()
@@ -88,7 +88,7 @@ it.each(['classic', 'consumer', 'share'] as const)(
   async protocol => {
     const properties = { 'group.consumer.heartbeat.interval.ms': 500, 'group.consumer.min.heartbeat.interval.ms': 500 }
     const shareProperties = { 'group.share.heartbeat.interval.ms': 500, 'group.share.min.heartbeat.interval.ms': 500 }
-    const cluster = await clusterOfLibrary({
+    const cluster = await startLibraryCluster({
       topics: [{ name: 'orders', partitions: 2 }],
       properties: { ...properties, ...shareProperties },
     })
@@ -120,7 +120,7 @@ it.each(['classic', 'consumer', 'share'] as const)(
 )
 
 it('does not take the partitions of a crashed member for an assignment, and names the finding', async () => {
-  const cluster = await clusterOfLibrary({ topics: ['orders'] })
+  const cluster = await startLibraryCluster({ topics: ['orders'] })
   const sockets: Socket[] = []
   let hasCrashed = false
   const socketFactory = ({ host, port, onConnect }: { host: string; port: number; onConnect(): void }) => {
@@ -147,7 +147,7 @@ it('does not take the partitions of a crashed member for an assignment, and name
 })
 
 it('saves a bundle that starts another cluster, and reports a bundle that cannot be saved', async () => {
-  const cluster = await clusterOfLibrary({})
+  const cluster = await startLibraryCluster({})
   const folder = newDataFolder()
   onTestFinished(() => removeDataFolder(folder))
   expect(await cluster.saveBundle(folder, 'empty')).toEqual({ path: null, text: expect.stringContaining('there are no topics') })

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 

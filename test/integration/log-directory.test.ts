@@ -28,9 +28,9 @@ import { LogDirectoryError } from '../../src-main/log-files/log-roots.ts'
 import { newDecoding } from '../../src-main/formats/decoders/decoding.ts'
 import { scan } from '../../src-main/records/search/scan-loop.ts'
 import { exportRecords } from '../../src-main/transfer/export/export.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { fillTopic, recordCount } from '../helpers/workbench-walk.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { fillTopic, recordCount } from '../helpers/app/workbench-walk.ts'
 
 const firstMs = 1_700_000_000_000
 const topic = 'walk-directory'

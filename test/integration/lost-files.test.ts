@@ -3,13 +3,13 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   leaderPort,
   produceTo,
-} from '../helpers/broker-conversation.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
 import {
   checkDamage,
   createFilledFolder,
@@ -22,11 +22,11 @@ import {
   listLosses,
   produceSegment,
   startClusterIn,
-} from '../helpers/damaged-cluster.ts'
-import { startServe } from '../helpers/serve-process.ts'
-import { checkUnreadable } from '../helpers/unreadable-files.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+} from '../helpers/clusters/damaged-cluster.ts'
+import { startServe } from '../helpers/app/serve-process.ts'
+import { checkUnreadable } from '../helpers/checks/unreadable-files.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 describe('DISK-42, LEAD-07: a broker that has lost files', () => {
   const rows = damageNames.map((name, index) => [(index % 3) + 1, name, index % 2 === 0 ? 'kill' : 'stop'] as const)
@@ -84,7 +84,7 @@ describe('DISK-42, LEAD-07: a broker that has lost files', () => {
     const cluster = await openLocalWorkbench(folder, { port: 0 })
     onTestFinished(() => cluster.close())
     await Promise.all([1, 2].map(brokerId => cluster.host.broker(brokerId).start()))
-    const talk = conversation()
+    const talk = createBrokerRequester()
     onTestFinished(() => talk.close())
     expect(await describeTopic(talk, cluster.host.broker(1).view.port, 'replicated')).toBeDefined()
   })
@@ -113,7 +113,7 @@ describe('DISK-42, LEAD-07: a broker that has lost files', () => {
 it('names the lost offsets on stderr and in doctor, also for records that were produced just before a kill -9', async () => {
   const dataFolder = createFolder()
   const first = await startServe({ dataFolder, args: ['--no-ui', '--brokers', '1'] })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(() => talk.close())
   const topic = await createTopic(talk, Number(first.bootstrap.split(':')[1]), { name: 'orders', replicationFactor: 1 })
   await produceTo(talk, leaderPort(topic), topic, batchOf(['a', 'b']))
@@ -124,7 +124,7 @@ it('names the lost offsets on stderr and in doctor, also for records that were p
   const second = await startServe({ dataFolder, args: ['--no-ui'] })
   onTestFinished(async () => void (await second.stop()))
   await eventually(() => /has lost records of orders-0 \(all offsets\)/.exec(second.stderr()) ?? undefined, 'the notice')
-  const { stdout } = await runOurs(['doctor', '--data', dataFolder, '--json'])
+  const { stdout } = await runCli(['doctor', '--data', dataFolder, '--json'])
   const finding = { id: 'records-missing', level: 'problem', evidence: expect.stringContaining('orders-0 (all offsets)') }
   expect(JSON.parse(stdout)).toMatchObject([finding])
 })

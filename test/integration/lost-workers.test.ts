@@ -5,9 +5,9 @@ import { Producer } from '../../broker-core/client/node/index.ts'
 import type { RecordRow } from '../../src-main/contract/views/records.ts'
 import type { ScanItem, TailItem } from '../../src-main/contract/views/search.ts'
 import type { TransferProgress } from '../../src-main/contract/views/transfer.ts'
-import { buildCrashingWorkers, type CrashingWorkers } from '../helpers/crashing-worker.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
+import { buildCrashingWorkers, type CrashingWorkers } from '../helpers/app/crashing-worker.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 
 /** The first byte selects the crashing decoder, the second says how it crashes, the third makes the values differ. */
 const hangs = 'c10100'

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest'
 import { createTopics } from '../../broker-core/kafka/protocol/messages/19-create-topics.ts'
 import { describeQuorum } from '../../broker-core/kafka/protocol/messages/55-describe-quorum.ts'
-import { conversation, describeTopic, eventually } from '../helpers/broker-conversation.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
+import { createBrokerRequester, describeTopic } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 it('a topic of two thousand partitions is made without an election of any kind', async () => {
   const cluster = await startCluster()
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const port = cluster.bootstrap[0]?.port ?? 0
   const topic = { name: 'big', numPartitions: 2000, replicationFactor: 3, assignments: [], configs: [] }
   const answer = await talk.call(port, createTopics, { topics: [topic], timeoutMs: 30_000, validateOnly: false })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { emptyWorkbench, failedStep, hiddenCluster, roundTrip, tlsFixture } from '../helpers/tunnels/hidden-cluster.ts'
+import { emptyWorkbench, failedStep, hiddenCluster, roundTrip, tlsFixture } from '../helpers/clusters/tunnels/hidden-cluster.ts'
 
 it('offers the typed address for a broker that advertises another, and reads its records there', async () => {
   const { ports } = await hiddenCluster({ advertises: () => '127.0.0.1:1', protocol: 'SASL_PLAINTEXT' })

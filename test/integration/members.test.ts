@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { RetireProgress } from '../../src-main/contract/views/local-cluster.ts'
-import { eventually } from '../helpers/broker-conversation.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 let folder: string
 let port: number

@@ -2,11 +2,12 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
 import { createTopics } from '../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { conversation, createTopic, describeTopic, eventually, type Conversation } from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+import { createBrokerRequester, createTopic, describeTopic, type BrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 let cluster: InProcessCluster
-let talk: Conversation
+let talk: BrokerRequester
 afterEach(async () => {
   talk.close()
   await cluster.close()
@@ -18,7 +19,7 @@ const files = (nodeId: number, suffix: string) =>
 
 it('KIP-630: snapshots keep the metadata log short; a broker that was offline receives one, and one that restarts reads its own', async () => {
   cluster = await startCluster({ properties: { 'metadata.log.max.record.bytes.between.snapshots': '4000' } })
-  talk = conversation()
+  talk = createBrokerRequester()
   await createTopic(talk, port(1), { name: 'first' })
   await cluster.stop(3)
   for (let n = 0; n < 30; n++) await createTopic(talk, port(1), { name: `topic-${n}`, partitions: 2, replicationFactor: 1 })
@@ -39,7 +40,7 @@ it('KIP-630: snapshots keep the metadata log short; a broker that was offline re
 
 it('META-02: every broker applies what the active controller decides', async () => {
   cluster = await startCluster()
-  talk = conversation()
+  talk = createBrokerRequester()
   for (const nodeId of [1, 2, 3]) {
     const topic = { name: `by-${nodeId}`, numPartitions: 1, replicationFactor: 3, assignments: [], configs: [] }
     const answer = await talk.call(port(nodeId), createTopics, { topics: [topic], timeoutMs: 5000, validateOnly: false })

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { Cluster, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 
@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop())
 
 async function run(line: string, ...more: string[]): Promise<string> {
-  const { stdout, stderr } = await runOurs([...line.split(' '), ...more, '--bootstrap-server', cluster.bootstrap])
+  const { stdout, stderr } = await runCli([...line.split(' '), ...more, '--bootstrap-server', cluster.bootstrap])
   return stdout || stderr
 }
 

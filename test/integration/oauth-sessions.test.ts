@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest'
 import type { ItemOf } from '../../src-main/contract/contract.ts'
-import { connectWithOauth, type OauthSetup, tokenSeconds, refreshToken, topic } from '../helpers/oauth-connection.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { connectWithOauth, type OauthSetup, tokenSeconds, refreshToken, topic } from '../helpers/app/oauth-connection.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const records = 600
 
 /** Resolves after the first hit. A quota makes the search outlast several tokens. */
 async function startSlowSearch({ workbench, connection, inside }: OauthSetup) {
-  await runOurs(['console-producer', '--topic', topic, ...inside], `${'order '.repeat(1_500)}\n`.repeat(records))
+  await runCli(['console-producer', '--topic', topic, ...inside], `${'order '.repeat(1_500)}\n`.repeat(records))
   const quota = ['--entity-type', 'users', '--entity-name', 'shop', '--add-config', 'consumer_byte_rate=1000000']
-  await runOurs(['configs', '--alter', ...quota, ...inside])
+  await runCli(['configs', '--alter', ...quota, ...inside])
   const request = { connection, topic, filter: { kind: 'text', text: 'order' }, hitsMax: records + 1 }
   const items = workbench.follow<ItemOf<'records.scan'>>('records.scan', request)
   await expect.poll(() => items.some(({ kind }) => kind === 'hits')).toBe(true)

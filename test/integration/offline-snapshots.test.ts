@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { asAdministrator } from '../../src-main/admin/brokers/secured-clients.ts'
-import { kcat } from '../helpers/kcat.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 async function openCluster(folder: string, isSecured = false) {
   const bench = await openLocalWorkbench(folder, { brokers: 1, port: 0, security: isSecured ? { names: [] } : undefined })
@@ -26,7 +26,7 @@ async function seedCluster({ isSecured = false } = {}) {
   await produce('saved')
   await bench.call('snapshots.save', { name: 'seeded' })
   await produce('later')
-  return { folder, bench, run: (...words: string[]) => runOurs([...words, '--data', folder]) }
+  return { folder, bench, run: (...words: string[]) => runCli([...words, '--data', folder]) }
 }
 
 const editFile = (path: string, from: string | RegExp, to: string) =>

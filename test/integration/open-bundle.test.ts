@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 /**
  * Every later release must open this file, so it never changes. kcat wrote the records with lz4, and `brokerbench slice` took the
@@ -26,7 +26,7 @@ async function adminOf(bootstrap: string) {
 const asSliced = { ranges: ['0: 48100..48131', '1: 0..0'], position: '48120' }
 
 it('starts a test cluster from a bundle of format 1, and comes back to it with each reset', async () => {
-  const cluster = await clusterOfLibrary({ from, topics: ['orders', 'invoices'] })
+  const cluster = await startLibraryCluster({ from, topics: ['orders', 'invoices'] })
   const { admin, kafka, state } = await adminOf(cluster.bootstrap)
   expect(await state()).toEqual(asSliced)
   expect(await (await fetch(`${cluster.schemaRegistryUrl}/schemas/ids/1`)).json()).toMatchObject({ schemaType: 'JSON' })
@@ -45,7 +45,7 @@ it('refuses to start from a bundle that is cut short', async () => {
   const folder = newDataFolder()
   onTestFinished(() => removeDataFolder(folder))
   writeFileSync(join(folder, 'cut.bundle'), readFileSync(from).subarray(0, 700))
-  await expect(clusterOfLibrary({ from: join(folder, 'cut.bundle') })).rejects.toThrow(/cut\.bundle is cut short.*Download/)
+  await expect(startLibraryCluster({ from: join(folder, 'cut.bundle') })).rejects.toThrow(/cut\.bundle is cut short.*Download/)
 })
 
 it('is ready with `brokerbench open` only when the bundle is in the cluster', async () => {

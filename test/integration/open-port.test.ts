@@ -1,9 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { describeUserScramCredentials } from '../../broker-core/kafka/protocol/messages/50-describe-user-scram-credentials.ts'
-import { conversation, eventually } from '../helpers/broker-conversation.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { createBrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 const noTopics = {
   topics: [],
@@ -15,7 +16,7 @@ const noTopics = {
 it('lists all brokers and users in the first responses of every broker of a new, secured cluster', async () => {
   const port = await freePortRun(3)
   const starting = startServe({ port, args: ['--no-ui', '--secure'] })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(async () => {
     talk.close()
     const serve = await starting

@@ -2,11 +2,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, it, onTestFinished } from 'vitest'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { springLetters } from '../helpers/recorded-dead-letters.ts'
-import { topicsOn } from '../helpers/topics-on.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { createSpringDeadLetters } from '../helpers/data/recorded-dead-letters.ts'
+import { createTopicClient } from '../helpers/clients/topic-client.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const { signal } = new AbortController()
 const value = Buffer.from('{}')
@@ -30,7 +30,7 @@ async function connect() {
     readOnly: false,
     isKept: false,
   })
-  return { bench, bootstrap, connection, topics: topicsOn(bootstrap) }
+  return { bench, bootstrap, connection, topics: createTopicClient(bootstrap) }
 }
 
 it('follows the partitioner of librdkafka in each kind of write, or warns by default', async () => {
@@ -43,7 +43,7 @@ it('follows the partitioner of librdkafka in each kind of write, or warns by def
   await topics.write(
     'failed',
     listKeys('failed').flatMap((key, offset) =>
-      springLetters([{ topic: 'other', partition: 0, offset }]).map(record => ({ ...record, key, value })),
+      createSpringDeadLetters([{ topic: 'other', partition: 0, offset }]).map(record => ({ ...record, key, value })),
     ),
   )
 
@@ -82,7 +82,7 @@ it('follows the partitioner of librdkafka in each kind of write, or warns by def
   // A resumed import would reject its file if it chose another partitioner.
   await readAll(bench.stream('transfer.import', { ...file, continueFrom: position }, signal))
   await readAll(bench.stream('deadLetters.send', { ...replay, ...auto }, signal))
-  const copied = await runOurs(
+  const copied = await runCli(
     `copy failed --bootstrap-server ${bootstrap} --to-topic users --by-key --partitioner auto --no-schemas`.split(' '),
   )
   expect(copied.stderr).toContain('Keys are partitioned with CRC32')

@@ -23,15 +23,15 @@ import {
   type Listeners,
   passwordSignIn,
   requestBytes,
-} from '../helpers/permissions/callers.ts'
-import { errorCodesIn } from '../helpers/permissions/comparable.ts'
-import { patternMember, requestsFor } from '../helpers/permissions/play.ts'
-import { addAcls, prepare, type Prepared } from '../helpers/permissions/prepare.ts'
-import { ask, type PlayedRequest, topics } from '../helpers/permissions/requests.ts'
-import { startSecuredNode } from '../helpers/permissions/secured-node.ts'
-import { shareMemberRequests, shareOffsetRequests } from '../helpers/permissions/share-group-requests.ts'
-import { harmfulRequests } from '../helpers/permissions/special-requests.ts'
-import { eventually } from '../helpers/broker-conversation.ts'
+} from '../helpers/checks/permissions/callers.ts'
+import { errorCodesIn } from '../helpers/checks/permissions/comparable.ts'
+import { patternMember, requestsFor } from '../helpers/checks/permissions/play.ts'
+import { addAcls, prepare, type Prepared } from '../helpers/checks/permissions/prepare.ts'
+import { ask, type PlayedRequest, topics } from '../helpers/checks/permissions/requests.ts'
+import { startSecuredNode } from '../helpers/checks/permissions/secured-node.ts'
+import { shareMemberRequests, shareOffsetRequests } from '../helpers/checks/permissions/share-group-requests.ts'
+import { harmfulRequests } from '../helpers/checks/permissions/special-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
 
 /** APIs that need no permission, as in Kafka. Their lists must omit what the user may not see. */
 const needsNoAcl = {

@@ -2,9 +2,15 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import type { Listeners } from '../helpers/permissions/callers.ts'
-import { type Answers, playEverything, playIpv6Hosts, playShareGroups, playWithoutCreation } from '../helpers/permissions/play.ts'
-import { type NodeSetting, startSecuredKafka, startSecuredNode } from '../helpers/permissions/secured-node.ts'
+import type { Listeners } from '../helpers/checks/permissions/callers.ts'
+import {
+  type Answers,
+  playEverything,
+  playIpv6Hosts,
+  playShareGroups,
+  playWithoutCreation,
+} from '../helpers/checks/permissions/play.ts'
+import { type NodeSetting, startSecuredKafka, startSecuredNode } from '../helpers/checks/permissions/secured-node.ts'
 
 /** The answers of Apache Kafka 4.4.0 are recorded with `KAFKA_VERSION=4.4.0 RECORD_PERMISSIONS=1 npx vitest run --project integration permissions.test`. */
 const isRecording = process.env['RECORD_PERMISSIONS'] !== undefined

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { type ProxiedBroker, startProxiedBroker } from '../helpers/proxied-broker.ts'
-import { shortQuotaWindow } from '../helpers/reading-under-quota.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
+import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { shortQuotaWindow } from '../helpers/checks/reading-under-quota.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 
 const partitions = 12
 const recordsPerPartition = 5_000

@@ -9,9 +9,9 @@ import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { spareFileName } from '../../src-main/local-cluster/data/disk-watch.ts'
 import { defaultDataDirectory } from '../../src-main/settings/directories.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { createSmallDisk, type SmallDisk } from '../helpers/small-disk.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { createSmallDisk, type SmallDisk } from '../helpers/fakes/small-disk.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 type Ready = Record<'bootstrap' | 'registry' | 'workbench' | 'dataDirectory', string>
 

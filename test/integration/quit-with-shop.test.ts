@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 it('quits in order while the sample shop produces and reads', async () => {
   const serve = await startServe({ args: ['--ui-port', '0'] })

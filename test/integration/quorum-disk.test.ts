@@ -6,9 +6,9 @@ import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { DiskError, type Disk } from '../../broker-core/kafka/env/disk.ts'
 import { createTopics } from '../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { conversation } from '../helpers/broker-conversation.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { createBrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 it('DISK-38: a broker that cannot write its metadata log stops with the reason', async () => {
   const [port = 0, controllerPort = 0] = await freePorts(2)
@@ -39,7 +39,7 @@ it('DISK-38: a broker that cannot write its metadata log stops with the reason',
   )
   await broker.ready
   isBroken = true
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
   const answer = talk.call(port, createTopics, { topics: [topic], timeoutMs: 1000, validateOnly: false }).catch(() => undefined)
   expect((await broker.failed).message).toContain('full')

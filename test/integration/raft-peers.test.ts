@@ -7,9 +7,9 @@ import type { Api } from '../../broker-core/kafka/protocol/api.ts'
 import { vote } from '../../broker-core/kafka/protocol/messages/52-vote.ts'
 import { fetchSnapshot } from '../../broker-core/kafka/protocol/messages/59-fetch-snapshot.ts'
 import { handler } from '../../broker-core/broker/server/handler.ts'
-import { openNode, plainConnector } from '../helpers/controller-node.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { openNode, plainConnector } from '../helpers/clusters/controller-node.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 const ballot = { clusterId: null, voterId: 1, topics: [] }

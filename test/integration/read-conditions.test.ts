@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/in-process-cluster.ts'
-import { conditions, connect, expectRightViews, fillTopic, findWrongViews, schema } from '../helpers/read-table/table.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { conditions, connect, expectRightViews, fillTopic, findWrongViews, schema } from '../helpers/checks/read-table/table.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 describe('every view of records equals a model, or names exactly what it misses', () => {
   let cluster: InProcessCluster

@@ -1,9 +1,9 @@
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { InputOf } from '../../src-main/contract/contract.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 const connection = 'local'
 const folder = newDataFolder()

@@ -4,11 +4,11 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 /** Times are in seconds after `baseMs`. */
 interface Input {
@@ -150,7 +150,7 @@ async function command(name: string, topic: string, input: Input, ...more: strin
   const offsets = (first ?? last) === undefined ? undefined : `${first ?? ''}..${last ?? ''}`
   const options = Object.entries({ partition, offsets, from: time(from), until: time(until), newest, key, text })
   const flags = options.flatMap(([option, value]) => (value === undefined ? [] : [`--${option}`, String(value)]))
-  const result = await runOurs([name, '-b', bench.host.bootstrap, topic, ...flags, ...more])
+  const result = await runCli([name, '-b', bench.host.bootstrap, topic, ...flags, ...more])
   expect(result).toMatchObject({ status: 0 })
   return result.stdout
 }
@@ -284,7 +284,7 @@ describe('a query', () => {
   const filter = { kind: 'query', text: misspelt } as const
   const hint = 'No scanned record has the field header.__connect.errors.topik. Did you mean header.__connect.errors.topic?'
   const run = async (name: string, ...more: string[]) => {
-    const { status, stdout, stderr } = await runOurs([name, '-b', bench.host.bootstrap, topic, '--query', misspelt, ...more])
+    const { status, stdout, stderr } = await runCli([name, '-b', bench.host.bootstrap, topic, '--query', misspelt, ...more])
     expect([status, stdout + stderr], name).toEqual([0, expect.stringContaining(hint)])
     return stdout
   }
@@ -325,7 +325,7 @@ describe('a query', () => {
     const runWith = async (prefix: string, ...flags: string[]) => {
       const to = name === 'slice' ? join(folder, prefix + target) : prefix + target
       const query = ['--query', 'header.__connect.errors.topic:rder']
-      const { stdout, stderr } = await runOurs([name, '-b', bench.host.bootstrap, topic, ...query, option, to, ...more, ...flags])
+      const { stdout, stderr } = await runCli([name, '-b', bench.host.bootstrap, topic, ...query, option, to, ...more, ...flags])
       return stdout + stderr
     }
     expect(await runWith('un')).toMatch(/has rder as the whole value .* Did you mean/)
@@ -339,7 +339,7 @@ it.each<[string[], boolean]>([
   [['--query', 'paid', '--newest', '20'], false],
   [[], false],
 ])('browse %j says that its default limit has cut a search: %s', async (words, isCut) => {
-  const { stdout, stderr } = await runOurs(['browse', 'plain', '-b', bench.host.bootstrap, ...words])
+  const { stdout, stderr } = await runCli(['browse', 'plain', '-b', bench.host.bootstrap, ...words])
   expect(lines(stdout)).toHaveLength(20)
   expect(stderr).toBe(isCut ? 'Note: these are only the newest 20 matches; add --newest COUNT or --from earliest\n' : '')
   expect(idIn(lines(stdout).at(-1) ?? '')).toBe(words.includes('offset<10') ? 19 : 47)
@@ -348,8 +348,7 @@ it.each<[string[], boolean]>([
 describe('browse --view', () => {
   const dataDirectory = join(folder, 'settings')
   const path = join(folder, 'team.yaml')
-  const browse = (...words: string[]) =>
-    runOurs(['browse', '-b', bench.host.bootstrap, '--view', ...words], '', { dataDirectory })
+  const browse = (...words: string[]) => runCli(['browse', '-b', bench.host.bootstrap, '--view', ...words], '', { dataDirectory })
   const listIds = async (...words: string[]) => lines((await browse(...words, '--values')).stdout).map(idIn)
   const time = (second: number) => new Date(timeMs(second)).toISOString()
 

@@ -8,7 +8,7 @@ import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { directoryEndpoint } from '../../src-main/log-files/opened-directory.ts'
 import { createDirectoryNetwork } from '../../src-main/log-files/directory-network.ts'
-import { freePorts } from '../helpers/free-ports.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
 import {
   currentState,
   observe,
@@ -17,8 +17,8 @@ import {
   type Observed,
   type RecordedBy,
   type Recording,
-} from '../helpers/recorded-directories.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+} from '../helpers/data/recorded-directories.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 let recording: Recording | undefined

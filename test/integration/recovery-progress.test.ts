@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { brokersInThreads } from '../../src-main/local-cluster/brokers/broker-thread.ts'
 import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
-import { batchOf, conversation, portOf, produceTo, servedTopic } from '../helpers/broker-conversation.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench, type LocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { batchOf, createBrokerRequester, portOf, produceTo, servedTopic } from '../helpers/clients/broker-requests.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench, type LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 let folder: string
 let bench: LocalWorkbench
@@ -38,7 +38,7 @@ async function viewsWhile(work: () => Promise<unknown>): Promise<LocalClusterVie
 
 it('DISK-31: after a kill, the UI shows recovery progress while the other brokers keep running', async () => {
   await bench.call('topics.create', { connection: 'local', topic: 'big', partitions: 1, replicationFactor: 1 })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const [port] = bench.host.shape.ports
   const topic = await servedTopic(talk, port ?? 0, 'big')
   const leader = topic.partitions[0]?.leaderId ?? 0

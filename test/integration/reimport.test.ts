@@ -6,12 +6,12 @@ import avro from 'avsc'
 import * as fc from 'fast-check'
 import protobuf from 'protobufjs'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import type { Sample } from '../helpers/recorded-dead-letters.ts'
-import { readRecording, rows } from '../helpers/serializers/table.ts'
-import { topicsOn } from '../helpers/topics-on.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import type { Sample } from '../helpers/data/recorded-dead-letters.ts'
+import { readRecording, rows } from '../helpers/checks/serializers/table.ts'
+import { createTopicClient } from '../helpers/clients/topic-client.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 let cluster: InProcessCluster
 const { signal } = new AbortController()
@@ -62,7 +62,7 @@ async function openBench() {
   onTestFinished(() => bench.close())
   const settings = { name: 'test', bootstrap: [bootstrap], readOnly: false, isKept: false, registry: { url } }
   const { id: connection } = await bench.call('connections.add', settings)
-  return { bench, connection, topics: topicsOn(bootstrap), path: join(bench.folder, 'records') }
+  return { bench, connection, topics: createTopicClient(bootstrap), path: join(bench.folder, 'records') }
 }
 
 async function readLast<Item>(stream: AsyncIterable<Item>): Promise<Item | undefined> {

@@ -7,16 +7,16 @@ import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { formatDirectories } from '../../broker-core/broker/cluster/format-directories.ts'
 import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { updateFeatures } from '../../broker-core/kafka/protocol/messages/57-update-features.ts'
-import { batchOf, conversation, createTopic, fetchFrom, produceTo } from '../helpers/broker-conversation.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { batchOf, createBrokerRequester, createTopic, fetchFrom, produceTo } from '../helpers/clients/broker-requests.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 
 describe('META-11: a cluster that was formatted for an earlier release', () => {
   let folder: string
   let ports: number[]
-  const talk = conversation()
+  const talk = createBrokerRequester()
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
     ports = await freePorts(2)

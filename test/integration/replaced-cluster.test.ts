@@ -10,11 +10,11 @@ import { saslAuthenticate } from '../../broker-core/kafka/protocol/messages/36-s
 import { toFailure } from '../../src-main/base/failures.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { CopyProgress } from '../../src-main/contract/views/copy.ts'
-import { rawClient } from '../helpers/proxy-scene.ts'
-import { type ClusterName, clusterIds, replaceableCluster } from '../helpers/replaceable-cluster.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
-import { scriptedCluster } from '../unit/client/scripted-cluster.ts'
+import { rawClient } from '../helpers/clusters/scripted-proxy.ts'
+import { type ClusterName, clusterIds, replaceableCluster } from '../helpers/clusters/replaceable-cluster.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { scriptedCluster } from '../helpers/fakes/scripted-cluster.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'brokerbench-replaced-'))
 const topics = ['orders', 'produced', 'copied']
@@ -72,7 +72,7 @@ function follow<Item>(stream: AsyncIterable<Item>, hasStarted: (item: Item) => b
 
 async function recordsIn(name: ClusterName): Promise<string> {
   remote.leadTo(name)
-  return (await runOurs(['get-offsets', '-b', remote.address, '--topic-partitions', topics.join()])).stdout
+  return (await runCli(['get-offsets', '-b', remote.address, '--topic-partitions', topics.join()])).stdout
 }
 
 it('stops a producer, a search and a copy when the cluster is replaced, and resumes no copy in the accepted one', async () => {
@@ -161,7 +161,7 @@ it('ends a console producer and a console consumer whose cluster is replaced', a
   const address = ['-b', remote.address, '--topic', 'produced']
   const output: unknown[] = []
   const write = (data: unknown) => Promise.resolve(void output.push(data))
-  const consumer = runOurs(['console-consumer', ...address, '--partition', '0', '--offset', 'earliest'], '', { write })
+  const consumer = runCli(['console-consumer', ...address, '--partition', '0', '--offset', 'earliest'], '', { write })
   async function* input() {
     yield Buffer.from('before\n')
     await expect.poll(() => output.join()).not.toBe('')
@@ -170,7 +170,7 @@ it('ends a console producer and a console consumer whose cluster is replaced', a
     await new Promise(() => undefined)
   }
   const failed = { status: 1, stderr: expect.stringMatching(namesBoth) }
-  expect(await runOurs(['console-producer', ...address], '', { input: input() })).toMatchObject(failed)
+  expect(await runCli(['console-producer', ...address], '', { input: input() })).toMatchObject(failed)
   expect(await consumer).toMatchObject(failed)
 })
 
@@ -209,7 +209,7 @@ it.skipIf(process.platform !== 'linux')(
   async () => {
     const connection = await save('my staging')
     const environment = (name: string) => (name === 'XDG_DATA_HOME' ? home : undefined)
-    const run = (...words: string[]) => runOurs([...words, '-c', 'my staging'], 'a record\n', { environment })
+    const run = (...words: string[]) => runCli([...words, '-c', 'my staging'], 'a record\n', { environment })
     expect(await run('topics', '--list')).toMatchObject({ status: 0, stderr: '' })
     remote.leadTo('production')
     const refused = await run('console-producer', '--topic', 'orders')

@@ -8,25 +8,25 @@ import { electLeaders } from '../../broker-core/kafka/protocol/messages/43-elect
 import { incrementalAlterConfigs } from '../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
-  type Conversation,
+  type BrokerRequester,
   type TestTopic,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 const throttleName = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const payload = 'x'.repeat(20_000)
 
 describe('a replica moves to another log directory of its broker (REPL-18)', () => {
   let cluster: InProcessCluster
-  let talk: Conversation
+  let talk: BrokerRequester
   let root: string
   const folder = (nodeId: number, name: string) => join(root, `${nodeId}`, name)
   const port = (nodeId: number) => cluster.bootstrap[nodeId - 1]?.port ?? 0
@@ -37,7 +37,7 @@ describe('a replica moves to another log directory of its broker (REPL-18)', () 
       properties: { 'min.insync.replicas': '2', 'file.delete.delay.ms': '100', 'log.segment.delete.delay.ms': '100' },
       propertiesOf: nodeId => ({ 'log.dirs': `${folder(nodeId, 'first')},${folder(nodeId, 'second')}` }),
     })
-    talk = conversation()
+    talk = createBrokerRequester()
   })
   afterEach(async () => {
     talk.close()

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { AuditEntry } from '../../src-main/contract/views/app.ts'
-import { startConsuming } from '../helpers/consuming-program.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { startConsuming } from '../helpers/clients/consuming-program.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 let folder: string
 let bench: LocalWorkbench

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
 
 const connection = 'local'
 const patience = { interval: 200 }

@@ -5,9 +5,9 @@ import { Producer } from '../../broker-core/client/node/index.ts'
 import { toFailure } from '../../src-main/base/failures.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { CopyPosition } from '../../src-main/contract/views/copy.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const connection = 'local'
 const records = 30

@@ -8,8 +8,8 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { FieldStats } from '../../src-main/contract/views/stats.ts'
 import { createWorkerShares } from '../../src-main/records/scan-workers/worker-limit.ts'
-import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench, type WorkbenchCalls } from '../helpers/workbench-call.ts'
+import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench, type WorkbenchCalls } from '../helpers/app/workbench-call.ts'
 
 const recordCount = 40_000
 const pattern = /x+y/

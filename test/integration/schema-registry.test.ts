@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { Admin } from '../../broker-core/client/node/index.ts'
 import { openSchemaRegistry, type RegistryOptions } from '../../src-main/schema-registry/schema-registry.ts'
-import { faultyDisk } from '../helpers/faulty/disk.ts'
-import type { DiskFaults } from '../helpers/faulty/disk.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
+import { faultyDisk } from '../helpers/fakes/faulty-disk.ts'
+import type { DiskFaults } from '../helpers/fakes/faulty-disk.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 async function registry(bootstrap: string, options?: RegistryOptions) {
   const opened = await openSchemaRegistry(0, options)

@@ -7,9 +7,9 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import type { SecurityFaultView, PermissionView } from '../../src-main/contract/views/local-cluster.ts'
 import type { Change } from '../../src-main/contract/calls/changes.ts'
 import { securedListenerOf } from '../../src-main/local-cluster/security/secured-listener.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
 
 let folder: string
 let bench: LocalWorkbench

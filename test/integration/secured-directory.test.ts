@@ -8,8 +8,8 @@ import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { createFaultInjector } from '../../src-main/chaos/faults/cluster-faults.ts'
 import { type LocalClusterOptions, openLocalCluster } from '../../src-main/local-cluster/open-local-cluster.ts'
 import { asAdministrator } from '../../src-main/admin/brokers/secured-clients.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 function emptyFolder(): string {
   const folder = newDataFolder()

@@ -18,9 +18,9 @@ import {
   newAuthority,
   newServerCertificate,
 } from '../../src-main/local-cluster/security/certificate-authority.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-secured-'))

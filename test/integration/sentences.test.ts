@@ -3,12 +3,12 @@ import { alterGroupOffsets } from '../../broker-core/client/admin/group-offsets.
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { text } from '../helpers/broker-conversation.ts'
-import { type ConsumingProgram, startConsuming } from '../helpers/consuming-program.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { calmly, saidOfGroup, saidOfTopic } from '../helpers/sentences.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { text } from '../helpers/clients/broker-requests.ts'
+import { type ConsumingProgram, startConsuming } from '../helpers/clients/consuming-program.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { slowPolling, readGroupVerdict, readTopicVerdict } from '../helpers/app/verdicts.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 // The calls of the workbench on a real cluster. What takes longer than a moment is played in test/simulation/diagnosis.
 
@@ -55,7 +55,7 @@ async function scene(name: string, records: readonly number[], configs: Record<s
     /** Commits as a client that is not a member. */
     commit: (offsets: readonly number[]) => alterGroupOffsets(client, name, places(offsets)),
     join: (member: string, more: MoreProperties = {}) => join(name, member, more),
-    said: () => saidOfGroup(workbench, name),
+    said: () => readGroupVerdict(workbench, name),
   }
 }
 type Scene = Awaited<ReturnType<typeof scene>>
@@ -91,10 +91,10 @@ describe.concurrent('a group that reads', () => {
   it('keeps up', async ({ expect }) => {
     const quick = await scene('quick', [3])
     await expect
-      .poll(flowing(quick, [quick.join('a')], { written: 5, read: 5 }), calmly)
+      .poll(flowing(quick, [quick.join('a')], { written: 5, read: 5 }), slowPolling)
       .toMatch(/^The group is keeping up\. It consumes [\d.]+ records\/s\.$/)
     await expect
-      .poll(() => saidOfTopic(workbench, quick.name), calmly)
+      .poll(() => readTopicVerdict(workbench, quick.name), slowPolling)
       .toBe('All good. 1 group consumes it, less than a minute behind. All replicas of 1 partition are in sync.')
   })
 
@@ -102,9 +102,9 @@ describe.concurrent('a group that reads', () => {
     const done = await scene('done', [4, 4])
     await done.commit([4])
     done.join('a')
-    await expect.poll(() => done.said(), calmly).toMatch(/^The lag is partly unknown\. .* no committed offset\.$/)
+    await expect.poll(() => done.said(), slowPolling).toMatch(/^The lag is partly unknown\. .* no committed offset\.$/)
     await done.write([2])
-    await expect.poll(() => done.said(), calmly).toMatch(/^The lag is at least 2 records\. The lag of \S+ is unknown/)
+    await expect.poll(() => done.said(), slowPolling).toMatch(/^The lag is at least 2 records\. The lag of \S+ is unknown/)
   })
 })
 
@@ -113,23 +113,25 @@ describe.concurrent('a group that does not read', () => {
     const fresh = await scene('fresh', [5])
     fresh.join('a')
     await expect
-      .poll(() => fresh.said(), calmly)
+      .poll(() => fresh.said(), slowPolling)
       .toBe('No offset has been committed yet. 1 member is connected, and the lag is unknown.')
     await expect
-      .poll(() => saidOfTopic(workbench, fresh.name), calmly)
+      .poll(() => readTopicVerdict(workbench, fresh.name), slowPolling)
       .toMatch(/^No group visible to this user consumes this topic/)
   })
 
   it('has no members, and then loses its records', async ({ expect }) => {
     const left = await scene('left', [40])
     await left.commit([0])
-    await expect.poll(() => left.said(), calmly).toMatch(/^The group has no members\. 40 records are waiting, the oldest for /)
     await expect
-      .poll(() => saidOfTopic(workbench, left.name), calmly)
+      .poll(() => left.said(), slowPolling)
+      .toMatch(/^The group has no members\. 40 records are waiting, the oldest for /)
+    await expect
+      .poll(() => readTopicVerdict(workbench, left.name), slowPolling)
       .toMatch(/^All good\. 1 group has offsets here, but no members\./)
     await workbench.call('topics.empty', { connection: workbench.connection, topic: left.name })
     await expect
-      .poll(() => left.said(), calmly)
+      .poll(() => left.said(), slowPolling)
       .toMatch(/^The group has no members\. No records are waiting\. .* 40 records were deleted before being committed\.$/)
   })
 
@@ -141,14 +143,14 @@ describe.concurrent('a group that does not read', () => {
     deaf.crash()
     waiting.join('b')
     await expect
-      .poll(() => waiting.said(), calmly)
+      .poll(() => waiting.said(), slowPolling)
       .toBe('The group is rebalancing. Partitions that move are not consumed meanwhile. 30 records are waiting.')
   })
 
   it('has committed past the log end', async ({ expect }) => {
     const beyond = await scene('beyond', [65])
     await beyond.commit([1_000])
-    await expect.poll(() => beyond.said(), calmly).toContain('is past the end of beyond-0. It is ahead by 935 records.')
+    await expect.poll(() => beyond.said(), slowPolling).toContain('is past the end of beyond-0. It is ahead by 935 records.')
   })
 })
 
@@ -158,19 +160,19 @@ it('knows nothing of a group that does not exist', async ({ expect }) => {
 
 it('warns before retention deletes unread records', async ({ expect }) => {
   const brief = await scene('brief', [0], { 'retention.ms': String(hourMs) })
-  await expect.poll(() => saidOfTopic(workbench, brief.name), calmly).toBe('Nothing has been produced yet.')
+  await expect.poll(() => readTopicVerdict(workbench, brief.name), slowPolling).toBe('Nothing has been produced yet.')
   await brief.write([3], Date.now() - 0.95 * hourMs)
   await brief.commit([0])
   // Records that a workbench has seen arrive are as old as their arrival, whatever their timestamp.
   const later = openWorkbenchOn(bootstrap)
   try {
     await expect
-      .poll(() => saidOfGroup(later, brief.name), calmly)
+      .poll(() => readGroupVerdict(later, brief.name), slowPolling)
       .toMatch(
         /^brief-0 may soon delete records that brief has not consumed\. The oldest is 5\d min.* old, and the topic keeps records for 1 h\. /,
       )
     await expect
-      .poll(() => saidOfTopic(later, brief.name), calmly)
+      .poll(() => readTopicVerdict(later, brief.name), slowPolling)
       .toMatch(/^brief-0 may soon delete records that brief has not consumed/)
   } finally {
     await later.close()

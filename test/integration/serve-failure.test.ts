@@ -3,13 +3,14 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { conversation, eventually } from '../helpers/broker-conversation.ts'
-import { removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { createBrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 it('serve without a UI exits with status 1 and the reason when its broker has failed for good', async () => {
   const checkpointsOften = ['--override', 'replica.high.watermark.checkpoint.interval.ms=200']
   const serve = await startServe({ args: ['--no-ui', '--brokers', '1', ...checkpointsOften] })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(async () => {
     talk.close()
     await serve.stop()

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { newDataFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
+import { newDataFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
 
 const settings = { version: 1, theme: 'system', density: 'compact', timeZone: 'system', window: {}, profiles: [] }
 

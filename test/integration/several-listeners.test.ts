@@ -1,17 +1,17 @@
 import { expect, it, onTestFinished } from 'vitest'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
-} from '../helpers/broker-conversation.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { caughtUp } from '../helpers/caught-up.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { caughtUp } from '../helpers/waiting/caught-up.ts'
 
 it('META-03: clients get the addresses of the listener that they connected to, and brokers use theirs among themselves', async () => {
   const ports = await freePorts(6)
@@ -29,7 +29,7 @@ it('META-03: clients get the addresses of the listener that they connected to, a
       'advertised.listeners': `OUTSIDE://localhost:${port(id, 'outside')},INSIDE://127.0.0.1:${port(id, 'inside')}`,
     }),
   })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(async () => {
     talk.close()
     await cluster.close()

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { Admin, deserializers, Producer, ShareConsumer } from '../../src-main/library/client/index.ts'
 import type { Cluster, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 const serversOf = (cluster: Cluster) => ({ 'bootstrap.servers': cluster.bootstrap, logger: null })

@@ -11,7 +11,7 @@ import {
   type ShareConsumerRecord,
 } from '../../src-main/library/client/index.ts'
 import type { Cluster, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
 

@@ -2,12 +2,12 @@ import { expect, it, onTestFinished } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { Finding } from '../../src-main/contract/views/findings.ts'
 import type { InFlight } from '../../src-main/contract/views/in-flight.ts'
-import { openQueue } from '../helpers/queue-scene.ts'
-import { removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { openShareGroup } from '../helpers/clients/share-group.ts'
+import { removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 const connection = 'local'
-const calmly = { interval: 500, timeout: 40_000 }
+const slowPolling = { interval: 500, timeout: 40_000 }
 
 it('finds a blocked partition and a late member on real brokers, and lists the members as consumers', async () => {
   const serve = await startServe({ args: ['--brokers', '1', '--override', 'group.share.min.record.lock.duration.ms=1000'] })
@@ -27,7 +27,7 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
     Promise.all(Array.from({ length: count }, () => producer.send({ topic: 'jobs', value: 'job' })))
   await write(100)
 
-  const narrow = await openQueue(serve.bootstrap, {
+  const narrow = await openShareGroup(serve.bootstrap, {
     group: 'narrow',
     topic: 'jobs',
     settings: { 'share.partition.max.record.locks': '100' },
@@ -37,7 +37,7 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   await holder.commit()
   await write(5)
   await producer.close()
-  await expect.poll(found, calmly).toEqual(['risk in-flight-limit holder'])
+  await expect.poll(found, slowPolling).toEqual(['risk in-flight-limit holder'])
   expect(await workbench.call('applications.map', { connection })).toMatchObject({
     applications: expect.arrayContaining([
       expect.objectContaining({ name: 'narrow', clients: [expect.stringContaining('holder')] }),
@@ -45,7 +45,7 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   })
   await narrow.close()
 
-  const hasty = await openQueue(serve.bootstrap, {
+  const hasty = await openShareGroup(serve.bootstrap, {
     group: 'hasty',
     topic: 'jobs',
     settings: { 'share.record.lock.duration.ms': '1000' },
@@ -54,9 +54,9 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   const [first] = await slow.take(1)
   const firstState = async () =>
     ((await workbench.call('groups.inFlight', { connection, group: 'hasty' })) as InFlight).partitions[0]?.runs[0]?.state
-  await expect.poll(firstState, calmly).toBe('available')
+  await expect.poll(firstState, slowPolling).toBe('available')
   first?.acknowledge('accept')
   await slow.commit()
-  await expect.poll(found, calmly).toEqual(['problem acknowledged-too-late slow'])
+  await expect.poll(found, slowPolling).toEqual(['problem acknowledged-too-late slow'])
   await hasty.close()
 })

@@ -5,27 +5,27 @@ import { findCoordinator } from '../../broker-core/kafka/protocol/messages/10-fi
 import { deleteAcls } from '../../broker-core/kafka/protocol/messages/31-delete-acls.ts'
 import { alterPartitionReassignments } from '../../broker-core/kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import { alterClientQuotas } from '../../broker-core/kafka/protocol/messages/49-alter-client-quotas.ts'
-import { BareShareMember, type Call, joinShareGroup } from '../helpers/bare-share-member.ts'
+import { BareShareMember, type Call, joinShareGroup } from '../helpers/clients/bare-share-member.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   portOf,
   produceTo,
-} from '../helpers/broker-conversation.ts'
-import { type ClusterOptions, startCluster } from '../helpers/in-process-cluster.ts'
-import { connect, passwordSignIn } from '../helpers/permissions/callers.ts'
-import { prepare } from '../helpers/permissions/prepare.ts'
-import { startSecuredNode } from '../helpers/permissions/secured-node.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { type ClusterOptions, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { connect, passwordSignIn } from '../helpers/checks/permissions/callers.ts'
+import { prepare } from '../helpers/checks/permissions/prepare.ts'
+import { startSecuredNode } from '../helpers/checks/permissions/secured-node.ts'
 
 const properties = { 'offsets.topic.num.partitions': '1' }
 
 /** A topic, and a group `workers` whose member `a` has a session at its leader. Later records are the group's. */
 async function startQueue(options: ClusterOptions) {
   const cluster = await startCluster({ ...options, properties: { ...properties, ...options.properties } })
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(async () => {
     talk.close()
     await cluster.close()

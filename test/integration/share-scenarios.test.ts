@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
-import { brokerProperties, play } from '../helpers/share-scenarios/play.ts'
-import { readScenarios, rowOf } from '../helpers/share-scenarios/table.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { brokerProperties, play } from '../helpers/checks/share-scenarios/play.ts'
+import { readScenarios, rowOf } from '../helpers/checks/share-scenarios/table.ts'
 
 // The table holds SH-02, SH-03, SH-04, SH-06, SH-10, SH-11, SH-12, SH-14, SH-15, SH-16, SH-17, SH-18 and SH-19.
 const scenarios = readScenarios()

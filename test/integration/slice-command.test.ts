@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { observeAt, unpackRecording } from '../helpers/recorded-directories.ts'
-import { newDataFolder, projectFolder, removeDataFolder, startServe, type ServeProcess } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { observeAt, unpackRecording } from '../helpers/data/recorded-directories.ts'
+import { newDataFolder, projectFolder, removeDataFolder, startServe, type ServeProcess } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 const recording = unpackRecording('kafka')
 const dataFolder = newDataFolder()

@@ -20,10 +20,10 @@ import { listImportJournals, toReplacedMarkerPath } from '../../src-main/setting
 import { type ImportOptions, importSlice } from '../../src-main/transfer/slices/import/import-slice.ts'
 import { recoverImport } from '../../src-main/transfer/slices/import/recover-import.ts'
 import { registryClient, type RegistryClient } from '../../src-main/connections/registry/client.ts'
-import { batchAt, codecs, longAgoMs, topicOf, writeBundle, type Written } from '../helpers/made-slice.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { batchAt, codecs, longAgoMs, topicOf, writeBundle, type Written } from '../helpers/data/slices.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 const folder = newDataFolder()
 let local: LocalWorkbench

@@ -17,11 +17,11 @@ import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts
 import { removeAbandonedStaging } from '../../src-main/settings/directories.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
 import { takeSlice } from '../../src-main/transfer/slices/take-slice.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { observe, unpackRecording } from '../helpers/recorded-directories.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { observe, unpackRecording } from '../helpers/data/recorded-directories.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 import { writingTo } from '../../src-main/base/files/file-errors.ts'
 
 const folder = newDataFolder()

@@ -5,10 +5,10 @@ import { expect, it, onTestFinished } from 'vitest'
 import { openDataDirectory } from '../../src-main/local-cluster/data/data-directory.ts'
 import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/brokers/broker-thread.ts'
 import { realVolume } from '../../src-main/local-cluster/snapshots/linked-copy.ts'
-import { kcat } from '../helpers/kcat.ts'
-import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 /** A whole request, of version 0. */
 const apiVersions = '0000000a0012000000000001ffff'
@@ -25,7 +25,7 @@ async function served(dataFolder: string, nodeArgs: readonly string[] = [], args
   return serve
 }
 
-const snapshots = ({ dataFolder }: ServeProcess, ...words: string[]) => runOurs(['snapshots', ...words, '--data', dataFolder])
+const snapshots = ({ dataFolder }: ServeProcess, ...words: string[]) => runCli(['snapshots', ...words, '--data', dataFolder])
 const write = ({ bootstrap }: ServeProcess, value: string) => kcat(['-b', bootstrap, '-P', '-t', 'orders'], `${value}\n`)
 const read = async ({ bootstrap }: { readonly bootstrap: string }) =>
   (await kcat(['-b', bootstrap, '-C', '-e', '-q', '-t', 'orders', '-X', 'fetch.wait.max.ms=10'])).stdout

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 

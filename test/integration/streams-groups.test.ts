@@ -7,17 +7,17 @@ import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { expireSessions } from '../../src-main/chaos/scenarios/application/application-faults.ts'
 import type { CallName, OutputOf } from '../../src-main/contract/contract.ts'
 import type { Cluster, ClusterOptions } from '../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { createTopology, StreamsMember } from '../helpers/streams-member.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { createTopology, StreamsMember } from '../helpers/clients/streams-member.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 const group = 'shop'
 const connection = 'local'
 const properties = { 'group.streams.min.heartbeat.interval.ms': 200, 'group.streams.heartbeat.interval.ms': 200 }
 
 async function start(topics: NonNullable<ClusterOptions['topics']>) {
-  const cluster = await clusterOfLibrary({ topics, properties })
+  const cluster = await startLibraryCluster({ topics, properties })
   const workbench = await connectWorkbench(cluster.workbenchUrl)
   onTestFinished(workbench.close)
   const call = <Name extends CallName>(name: Name, input: object = {}) =>

@@ -13,19 +13,19 @@ import { describeCluster } from '../../broker-core/kafka/protocol/messages/60-de
 import { describeProducers } from '../../broker-core/kafka/protocol/messages/61-describe-producers.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
   servedTopic,
-} from '../helpers/broker-conversation.ts'
-import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+} from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { startCluster, type InProcessCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 describe('the life of a topic on three brokers', () => {
   let cluster: InProcessCluster
-  const talk = conversation()
+  const talk = createBrokerRequester()
   const anyPort = () => cluster.bootstrap[1]?.port ?? 0
   beforeAll(async () => {
     cluster = await startCluster({ properties: { 'log.retention.check.interval.ms': '100', 'log.segment.delete.delay.ms': '0' } })

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { startLargeCluster } from '../helpers/large-cluster/large-cluster.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { startLargeCluster } from '../helpers/clusters/large-cluster/large-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 it('opens the messages of a topic without the metadata of any other', async () => {
   const requested = new Set<string>()

@@ -7,10 +7,10 @@ import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { FieldStats } from '../../src-main/contract/views/stats.ts'
 import { sortByTime } from '../../src-main/shared/fields/view-order.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
-import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const connection = 'local'
 const folder = newDataFolder()
@@ -37,7 +37,7 @@ async function readLast<Item>(items: AsyncIterable<Item>): Promise<Item> {
 }
 
 const run = (...words: string[]) =>
-  runOurs([...words, '-b', bench.host.bootstrap, '--registry', registryUrl], '', { dataDirectory })
+  runCli([...words, '-b', bench.host.bootstrap, '--registry', registryUrl], '', { dataDirectory })
 const splitLines = (text: string) => text.split('\n').slice(0, -1)
 const readExport = () => splitLines(readFileSync(file.path, 'utf8'))
 const toSet = (...names: string[]) => ({ kind: 'names', names }) as const

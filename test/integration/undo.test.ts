@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { assert, expect, it, onTestFinished } from 'vitest'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { AuditEntry } from '../../src-main/contract/views/app.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { openLocalWorkbench, openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 it('a planned change is audited without secrets, and can be undone after a restart', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

@@ -5,8 +5,8 @@ import { afterEach, expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker, type RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { formatDirectories, parseInitialControllers } from '../../broker-core/broker/cluster/format-directories.ts'
-import { freePorts } from '../helpers/free-ports.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 const ids = [1, 2, 3]
 const clusterId = 'moved-quorum-of-a-test'

@@ -6,14 +6,15 @@ import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-ve
 import { describeQuorum } from '../../broker-core/kafka/protocol/messages/55-describe-quorum.ts'
 import { addRaftVoter } from '../../broker-core/kafka/protocol/messages/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../broker-core/kafka/protocol/messages/81-remove-raft-voter.ts'
-import { conversation, createTopic, eventually, patientMs, type Conversation } from '../helpers/broker-conversation.ts'
-import { dynamicQuorum, type DynamicQuorum } from '../helpers/dynamic-quorum.ts'
+import { createBrokerRequester, createTopic, longTimeoutMs, type BrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { eventually } from '../helpers/waiting/eventually.ts'
+import { dynamicQuorum, type DynamicQuorum } from '../helpers/clusters/dynamic-quorum.ts'
 
 let quorum: DynamicQuorum
-let talk: Conversation
+let talk: BrokerRequester
 beforeEach(async () => {
   quorum = await dynamicQuorum({ voters: 3, spares: 1 })
-  talk = conversation()
+  talk = createBrokerRequester()
 })
 afterEach(async () => {
   talk.close()
@@ -36,7 +37,7 @@ const key = (nodeId: number, directoryId = quorum.directoryId(nodeId)) => `${nod
 
 const addition = (nodeId: number): RequestOf<typeof addRaftVoter> => ({
   clusterId: null,
-  timeoutMs: patientMs,
+  timeoutMs: longTimeoutMs,
   voterId: nodeId,
   voterDirectoryId: quorum.directoryId(nodeId),
   ackWhenCommitted: true,

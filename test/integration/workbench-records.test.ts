@@ -4,10 +4,10 @@ import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { ProduceProgress, RecordRow } from '../../src-main/contract/views/records.ts'
 import type { TailItem } from '../../src-main/contract/views/search.ts'
-import { createTestKafka } from '../e2e/kafka-client.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { fillTopic, recordCount } from '../helpers/workbench-walk.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { fillTopic, recordCount } from '../helpers/app/workbench-walk.ts'
 
 const firstMs = 1_700_000_000_000
 const atSecond = (second: number) => firstMs + second * 1_000

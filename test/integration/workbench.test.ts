@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/in-process-cluster.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../helpers/workbench-walk.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../helpers/app/workbench-walk.ts'
 
 describe('the workbench on the local cluster', () => {
   let cluster: InProcessCluster

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { clusterForFaults } from '../helpers/faulty-cluster.ts'
-import { kcat } from '../helpers/kcat.ts'
+import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
 
 const properties = { 'replica.lag.time.max.ms': 3_000, 'broker.session.timeout.ms': 5_000, 'broker.heartbeat.interval.ms': 500 }
 
 async function threeBrokers() {
-  const parts = await clusterForFaults({ brokers: 3, topics: ['orders'], properties })
+  const parts = await startFaultyCluster({ brokers: 3, topics: ['orders'], properties })
   const addressOf = (id: number) => parts.cluster.bootstrap.split(',')[id - 1] ?? ''
   /** As known to this broker. kafkajs would use any broker, and wait 30 s for a paused one. */
   const partition = async (at: number, topic = 'orders') => {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { clusterForFaults } from '../helpers/faulty-cluster.ts'
+import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
 
 const topics = [{ name: 'orders' }]
 
 async function securedCluster() {
-  const { cluster, faults, sender } = await clusterForFaults({ topics, security: true })
+  const { cluster, faults, sender } = await startFaultyCluster({ topics, security: true })
   const { application, bootstrap, ca } = cluster.secured!
   const config = { brokers: bootstrap.split(','), ssl: { ca }, sasl: { mechanism: 'scram-sha-512', ...application } } as const
   /** On a new connection. */
@@ -39,7 +39,7 @@ it('ends for a broker that was killed meanwhile', async () => {
 })
 
 it('is refused by a cluster that is not secured', async () => {
-  const { faults } = await clusterForFaults({})
+  const { faults } = await startFaultyCluster({})
   await expect(faults.add({ certificate: 'expired' })).rejects.toThrow('this cluster is not secured')
   expect(await faults.list()).toEqual([])
 })

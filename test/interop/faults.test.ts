@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { clusterForFaults } from '../helpers/faulty-cluster.ts'
-import { kcat } from '../helpers/kcat.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 it('faults hit the requests of the chosen client and topic, and nothing else', async () => {
-  const { cluster, faults, read, sender, write } = await clusterForFaults({ topics: ['orders', 'payments'] })
+  const { cluster, faults, read, sender, write } = await startFaultyCluster({ topics: ['orders', 'payments'] })
   const [billing, shop] = [await sender('billing'), await sender('shop')]
 
   await faults.add({ client: 'billing', topic: 'orders', api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', for: '5m' })
@@ -37,7 +37,7 @@ it('faults hit the requests of the chosen client and topic, and nothing else', a
 })
 
 it('retries after a lost response write twice, unless the producer is idempotent', async () => {
-  const { faults, read, sender, write } = await clusterForFaults({ topics: ['orders'] })
+  const { faults, read, sender, write } = await startFaultyCluster({ topics: ['orders'] })
   for (const isIdempotent of [false, true]) {
     await faults.add({ api: 'Produce', lose: 'response', count: 1 })
     await write(`idempotent: ${isIdempotent}`, `enable.idempotence=${isIdempotent}`)
@@ -49,7 +49,7 @@ it('retries after a lost response write twice, unless the producer is idempotent
 })
 
 it('consumers get the errors of Fetch and OffsetCommit, and then recover', async () => {
-  const { cluster, connected, faults, kafka, write } = await clusterForFaults({ topics: ['orders'] })
+  const { cluster, connected, faults, kafka, write } = await startFaultyCluster({ topics: ['orders'] })
   await write('one')
   await faults.add({ client: 'rdkafka', api: 'Fetch', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' })
   const refused = await kcat(['-b', cluster.bootstrap, '-C', '-e', '-t', 'orders'])
@@ -75,7 +75,7 @@ it('consumers get the errors of Fetch and OffsetCommit, and then recover', async
 })
 
 it('has the same faults over HTTP, in the CLI and in the UI', async () => {
-  const { cluster, faults } = await clusterForFaults({ schemaRegistry: true })
+  const { cluster, faults } = await startFaultyCluster({ schemaRegistry: true })
   const post = (url: string, body: string) => fetch(url, { method: 'POST', body })
   const registry = async () => (await fetch(`${cluster.schemaRegistryUrl}/subjects`)).status
   const fault = JSON.stringify({ registry: 503, count: 1 })

@@ -3,12 +3,12 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { GroupMember } from '../helpers/group-member.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { GroupMember } from '../helpers/clients/group-member.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 import { type CommandLine, readCommandLines } from './kafka-commands/command-lines.ts'
-import { type Answer, startKafkaTools } from './kafka-commands/kafka-tools.ts'
+import { type Answer, startKafkaTools } from '../helpers/clients/kafka-tools.ts'
 import { compared, withoutTraces } from './kafka-commands/comparable.ts'
-import { runOurs } from './kafka-commands/run-ours.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 import { openScene, type Scene } from './kafka-commands/scene.ts'
 
 const entry = join(projectFolder, 'out', 'main', 'kafka-commands.js')
@@ -30,9 +30,9 @@ const masked = ({ status, stdout, stderr }: Answer): Answer => ({
   stderr: scene.masked(stderr),
 })
 
-async function runCaughtUp(...command: Parameters<typeof runOurs>): Promise<Answer> {
+async function runCaughtUp(...command: Parameters<typeof runCli>): Promise<Answer> {
   await scene.caughtUp()
-  return await runOurs(...command)
+  return await runCli(...command)
 }
 
 if (records)
@@ -121,7 +121,7 @@ if (!records)
       await firstOutput()
       child.stdout.destroy()
       // It notices this with the next record.
-      await runOurs(['console-producer', ...scene.server, '--topic', 'orders'], 'one more\n')
+      await runCli(['console-producer', ...scene.server, '--topic', 'orders'], 'one more\n')
       expect([await ended, complaints()]).toEqual([0, ''])
     })
 
@@ -134,11 +134,11 @@ if (!records)
         'interrupted',
         '--from-beginning',
       )
-      await runOurs(['console-producer', ...scene.server, '--topic', 'defaults'], 'one more\n')
+      await runCli(['console-producer', ...scene.server, '--topic', 'defaults'], 'one more\n')
       await firstOutput()
       child.kill('SIGINT')
       expect([await ended, complaints()]).toEqual([130, expect.stringMatching(/^Processed a total of \d+ messages\n$/)])
-      const { stdout } = await runOurs(['consumer-groups', ...scene.server, '--describe', '--group', 'interrupted', '--json'])
+      const { stdout } = await runCli(['consumer-groups', ...scene.server, '--describe', '--group', 'interrupted', '--json'])
       const [group] = JSON.parse(stdout) as [{ members: unknown[]; offsets: { committed: number }[] }]
       expect(group.members).toEqual([])
       expect(group.offsets[0]?.committed).toBeGreaterThan(0)

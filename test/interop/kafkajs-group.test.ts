@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import { GroupMember } from '../helpers/group-member.ts'
-import { playGroupLife } from '../helpers/group-scenario.ts'
-import { removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
+import { GroupMember } from '../helpers/clients/group-member.ts'
+import { playGroupLife } from '../helpers/checks/group-scenario.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
 
 /** Longer than a busy machine stalls a member. */
 const sessionTimeoutMs = 8_000

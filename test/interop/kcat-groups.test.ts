@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { findCoordinator } from '../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
-import { conversation } from '../helpers/broker-conversation.ts'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/in-process-cluster.ts'
-import { kcat, kcatPath } from '../helpers/kcat.ts'
+import { createBrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { kcat, kcatPath } from '../helpers/clients/kcat.ts'
 
 const partitions = 6
 const recordCount = 300
@@ -63,7 +63,7 @@ describe('kcat in groups', () => {
   )
 
   async function coordinatorOf(group: string): Promise<number> {
-    const talk = conversation()
+    const talk = createBrokerRequester()
     const request = { ...findCoordinator.request.zero, coordinatorKeys: [group] }
     const { coordinators } = await talk.call(cluster.bootstrap[0]?.port ?? 0, findCoordinator, request)
     talk.close()

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { kcat } from '../helpers/kcat.ts'
-import { removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { caughtUp, portsIn } from '../helpers/caught-up.ts'
-import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { caughtUp, portsIn } from '../helpers/waiting/caught-up.ts'
+import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
 
 const recordCount = 100_000
 const partitions = 6

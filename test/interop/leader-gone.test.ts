@@ -3,10 +3,10 @@ import { listOffsets } from '../../broker-core/client/admin/offsets.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { clusterForFaults } from '../helpers/faulty-cluster.ts'
+import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
 
 it("our client finds the new leader after learning that a broker is gone, before it has refreshed the topic's metadata", async () => {
-  const { cluster, faults } = await clusterForFaults({ brokers: 3, topics: ['orders'] })
+  const { cluster, faults } = await startFaultyCluster({ brokers: 3, topics: ['orders'] })
   const newClient = () => createClient({ bootstrap: cluster.bootstrap, clientId: 'billing' }, nodeEnv())
   const [asking, writing] = [newClient(), newClient()]
   const producer = new KafkaProducer({}, writing)

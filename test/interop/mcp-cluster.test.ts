@@ -7,12 +7,12 @@ import type { Admin, Kafka } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readRunningFile } from '../../src-main/cli/connection/control-client.ts'
 import { temporaryClusterPrefix } from '../../src-main/settings/directories.ts'
-import { withProxy } from '../helpers/command-tour.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { startProxiedBroker } from '../helpers/proxied-broker.ts'
-import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { createTestKafka, quickConsumer } from '../e2e/kafka-client.ts'
-import { runOurs } from './kafka-commands/run-ours.ts'
+import { withProxy } from '../helpers/app/command-tour.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { createTestKafka, quickConsumer } from '../helpers/clients/kafkajs-client.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 interface Cluster {
   readonly bootstrap: string
@@ -87,7 +87,7 @@ describe.each(Object.entries(routes))('an agent that is served by %s', (route, s
     await cluster.close()
   })
 
-  const run = (line: string, input = '') => runOurs([...line.split(' '), '--bootstrap-server', cluster.bootstrap], input)
+  const run = (line: string, input = '') => runCli([...line.split(' '), '--bootstrap-server', cluster.bootstrap], input)
   const commit = (groupId: string, topic: string, offset: number) =>
     admin.setOffsets({ groupId, topic, partitions: [{ partition: 0, offset: String(offset) }] })
   async function fill(topic: string, records: number) {

@@ -3,16 +3,16 @@ import { join } from 'node:path'
 import { type Kafka, type KafkaMessage, Partitioners } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import type { AuditEntry } from '../../src-main/contract/views/app.ts'
-import { commitOffsets, createTestKafka, quickConsumer } from '../e2e/kafka-client.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { type Agent, startAgent } from '../helpers/mcp-agent.ts'
-import { mockRegistry } from '../helpers/mock-registry.ts'
-import { moveDataDirectory } from '../helpers/platform.ts'
-import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { startRecordedCluster } from '../helpers/recorded-cluster.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
-import { runOurs } from './kafka-commands/run-ours.ts'
+import { commitOffsets, createTestKafka, quickConsumer } from '../helpers/clients/kafkajs-client.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { type Agent, startAgent } from '../helpers/app/mcp-agent.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { moveDataDirectory } from '../helpers/system/platform.ts'
+import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { startRecordedCluster } from '../helpers/clusters/recorded-cluster.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const home = newDataFolder()
 const { env, dataDirectory } = moveDataDirectory(home)
@@ -241,7 +241,7 @@ it('does not skip the rules of a schema', async () => {
 it('writes no text to a topic with schema ids if there is no registry', async () => {
   const cluster = await startRecordedCluster()
   onTestFinished(() => cluster.close())
-  await runOurs(['console-producer', '-b', cluster.bootstrap, '--topic', 'framed'], '\0\0\0\0\u0001\u0002a\n')
+  await runCli(['console-producer', '-b', cluster.bootstrap, '--topic', 'framed'], '\0\0\0\0\u0001\u0002a\n')
   const agent = await startOwnAgent(['-b', cluster.bootstrap])
   cluster.takeWrites()
   expect(await agent.call('produce', { topic: 'framed', value: '{}' })).toEqual(failure(/no schema registry/))
@@ -258,7 +258,7 @@ it('fails a reset if the group cannot be described, instead of assuming that it 
   })
   onTestFinished(() => cluster.close())
   const server = ['-b', `127.0.0.1:${cluster.bootstrap[0]?.port}`]
-  await runOurs(['acls', ...server, '--add', '--deny-principal', 'User:ANONYMOUS', '--operation', 'All', '--group', 'hidden'])
+  await runCli(['acls', ...server, '--add', '--deny-principal', 'User:ANONYMOUS', '--operation', 'All', '--group', 'hidden'])
   const agent = await startOwnAgent(server)
   await agent.call('create_topic', { topic: 'orders' })
   const reset = (group: string) => agent.call('reset_group_offsets', { group, topic: 'orders', to: 'earliest' })

@@ -4,14 +4,14 @@ import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { versionOf } from '../../src-main/base/process/installation.ts'
-import { type ProxiedBroker, startProxiedBroker } from '../helpers/proxied-broker.ts'
+import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
 import { parseClusterLink } from '../../src-main/shared/cluster-link.ts'
 import { topicAddress, topicSetAddress } from '../../src-renderer/navigation/topic-address.ts'
-import { type Agent, startAgent } from '../helpers/mcp-agent.ts'
-import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
-import { createTestKafka } from '../e2e/kafka-client.ts'
-import { runOurs } from './kafka-commands/run-ours.ts'
+import { type Agent, startAgent } from '../helpers/app/mcp-agent.ts'
+import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const entry = join(projectFolder, 'out', 'main', 'kafka-commands.js')
 
@@ -105,7 +105,7 @@ describe.each(versions)('an agent that speaks the protocol of %s', (version, mod
 
   it('can cancel a call, which then stops its work', async () => {
     const load = ['--topic', topic, '--num-records', '30000', '--record-size', '1000', '--throughput', '-1']
-    await runOurs(['producer-perf-test', ...server, ...load])
+    await runCli(['producer-perf-test', ...server, ...load])
     const fetches = () => broker.proxy.seen.filter(it => it.api === 'Fetch').length
     const cancelled = new AbortController()
     // Judging all records would take half a minute.
@@ -156,7 +156,7 @@ describe('reading records', () => {
     const producer = createTestKafka(serve.bootstrap).producer()
     await producer.connect()
     for (const [topic, messages] of Object.entries(messagesByTopic)) {
-      await runOurs(['topics', '-b', serve.bootstrap, '--create', '--topic', topic, '--partitions', '1'])
+      await runCli(['topics', '-b', serve.bootstrap, '--create', '--topic', topic, '--partitions', '1'])
       await producer.send({ topic, messages })
     }
     await producer.disconnect()

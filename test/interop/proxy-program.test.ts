@@ -7,11 +7,11 @@ import { expect, it, onTestFinished } from 'vitest'
 import { heartbeat } from '../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { syncGroup } from '../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { openClusterIds } from '../../src-main/settings/cluster-ids.ts'
-import { conversation, createTopic } from '../helpers/broker-conversation.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { kcat, kcatPath } from '../helpers/kcat.ts'
-import { rawClient, scriptedBroker } from '../helpers/proxy-scene.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
+import { createBrokerRequester, createTopic } from '../helpers/clients/broker-requests.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { kcat, kcatPath } from '../helpers/clients/kcat.ts'
+import { rawClient, scriptedBroker } from '../helpers/clusters/scripted-proxy.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 
 /** Runs built programs with a temporary directory and a data directory of their own. */
 function newUser() {
@@ -38,7 +38,7 @@ function newUser() {
 }
 
 async function clusterWithOrders(options: Parameters<typeof startCluster>[0]) {
-  const [cluster, talk] = [await startCluster(options), conversation()]
+  const [cluster, talk] = [await startCluster(options), createBrokerRequester()]
   onTestFinished(async () => (talk.close(), await cluster.close()))
   const port = cluster.bootstrap[0]?.port ?? 0
   await createTopic(talk, port, { name: 'orders', replicationFactor: options?.brokers ?? 3 })

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../helpers/free-ports.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 interface Answer {
   readonly status: number

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, it } from 'vitest'
 import { electLeaders } from '../../broker-core/client/admin/reassignments.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { summarizeSamples } from '../helpers/record-history/check-history.ts'
-import { rollBack } from '../helpers/record-history/client-log.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { summarizeSamples } from '../helpers/checks/record-history/check-history.ts'
+import { rollBack } from '../helpers/checks/record-history/client-log.ts'
 import {
   createCaseTopics,
   HistoryCase,
@@ -13,10 +13,10 @@ import {
   ofGroup,
   playCase,
   startProxy,
-} from '../helpers/record-history/history-cases.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
-import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+} from '../helpers/checks/record-history/history-cases.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
 
 const folder = newDataFolder()
 let local: LocalWorkbench

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { kcat } from '../helpers/kcat.ts'
-import { calmly } from '../helpers/sentences.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { slowPolling } from '../helpers/app/verdicts.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 
 let bench: LocalWorkbench
 let secured: { readonly bootstrap: string; readonly clientFolder: string }
@@ -41,11 +41,11 @@ it('does not report librdkafka for the spare connections that it drops, but repo
   // kafkajs closes the connection without an alert, as the healthy client did. It fails until it is noticed.
   const kafka = new Kafka({ brokers: secured.bootstrap.split(','), ssl: true, logLevel: logLevel.NOTHING, retry: { retries: 0 } })
   const attempt = () => expect(kafka.admin().connect()).rejects.toThrow(/certificate/)
-  await expect.poll(() => attempt().then(refusals), calmly).toEqual([expect.stringContaining('during the TLS handshake')])
+  await expect.poll(() => attempt().then(refusals), slowPolling).toEqual([expect.stringContaining('during the TLS handshake')])
   const { clients } = await bench.call('local.permissions', {})
   expect(Math.min(...clients.flatMap(({ refusal }) => refusal?.firstMs ?? []))).toBeGreaterThan(lastRunMs)
 
   const distrusting = settings().filter(line => !line.startsWith('ssl.ca'))
   expect((await listWith(distrusting, '-m', '2')).status).not.toBe(0)
-  await expect.poll(refusals, calmly).toContainEqual(expect.stringContaining("does not trust this broker's certificate"))
+  await expect.poll(refusals, slowPolling).toContainEqual(expect.stringContaining("does not trust this broker's certificate"))
 })

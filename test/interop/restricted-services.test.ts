@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { missingBefore, runCommandTour, runMcpTour, withProxy } from '../helpers/command-tour.ts'
-import type { ProxiedBroker } from '../helpers/proxied-broker.ts'
-import { type ServiceName, startRestrictedService } from '../helpers/restricted-services.ts'
-import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { runOurs } from './kafka-commands/run-ours.ts'
+import { missingBefore, runCommandTour, runMcpTour, withProxy } from '../helpers/app/command-tour.ts'
+import type { ProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { type ServiceName, startRestrictedService } from '../helpers/clusters/restricted-services.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const missingOnBoth = {
   ...missingBefore['2.8'],
@@ -53,7 +53,7 @@ describe.each(['Event Hubs', 'MSK Serverless'] as const)('a cluster with only th
   })
 
   it('can be used through the proxy', async () => {
-    const read = (address: string) => runOurs(['browse', 'tour', '--bootstrap-server', address])
+    const read = (address: string) => runCli(['browse', 'tour', '--bootstrap-server', address])
     expect((await withProxy(broker.bootstrap, read)).stdout).toContain('from an agent')
   })
 })

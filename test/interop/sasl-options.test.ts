@@ -1,15 +1,15 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { clusterForFaults } from '../helpers/faulty-cluster.ts'
-import { kcat } from '../helpers/kcat.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
 
 it.each([
   ['SASL_PLAINTEXT', 'PLAIN', 'plain'],
   ['SASL_PLAINTEXT', 'SCRAM-SHA-256', 'scram-sha-256'],
   ['SASL_SSL', 'PLAIN', 'plain'],
 ] as const)('a test cluster with %s and %s accepts only the right password', async (protocol, mechanism, ofKafkajs) => {
-  const { cluster, faults, sender, read } = await clusterForFaults({ topics: ['orders'], security: { protocol, mechanism } })
+  const { cluster, faults, sender, read } = await startFaultyCluster({ topics: ['orders'], security: { protocol, mechanism } })
   const { application, bootstrap, ca, clientFolder } = cluster.secured!
   const send = (password = application.password) => {
     const sasl = { mechanism: ofKafkajs as 'plain', username: application.username, password }
@@ -29,7 +29,7 @@ it.each([
 })
 
 it('rejects what cannot work at once, and names the option', async () => {
-  await expect(clusterOfLibrary({ security: { protocol: 'SSL' as 'SASL_SSL' } })).rejects.toThrow(
+  await expect(startLibraryCluster({ security: { protocol: 'SSL' as 'SASL_SSL' } })).rejects.toThrow(
     'security.protocol must be one of SASL_SSL, SASL_PLAINTEXT, not "SSL"',
   )
   const properties = {
@@ -41,8 +41,8 @@ it('rejects what cannot work at once, and names the option', async () => {
       'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
   }
   const advice = "use the option security: { protocol: 'SASL_PLAINTEXT'"
-  await expect(clusterOfLibrary({ properties, topics: ['orders'] })).rejects.toThrow(advice)
+  await expect(startLibraryCluster({ properties, topics: ['orders'] })).rejects.toThrow(advice)
   // Without topics such a cluster starts, as in earlier releases.
-  const cluster = await clusterOfLibrary({ properties })
+  const cluster = await startLibraryCluster({ properties })
   await expect(cluster.reset()).rejects.toThrow(advice)
 })

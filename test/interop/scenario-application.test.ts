@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { relayProgram, startScenario } from '../helpers/scenario-command.ts'
+import { relayProgram, startScenario } from '../helpers/app/scenario-command.ts'
 
 const scenario = (fault: string, length = '500ms') => `format: 2
 brokers: 1

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { payingProgram, startScenario } from '../helpers/scenario-command.ts'
+import { payingProgram, startScenario } from '../helpers/app/scenario-command.ts'
 
 const lostResponse = `brokers: 1
 topics: { payments: { partitions: 1 } }

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process'
 import { connect } from 'node:net'
 import { expect, it } from 'vitest'
 import type { ScenarioRunView } from '../../src-main/contract/views/scenarios.ts'
-import { payingProgram, startScenario } from '../helpers/scenario-command.ts'
-import { startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench } from '../helpers/workbench-call.ts'
+import { payingProgram, startScenario } from '../helpers/app/scenario-command.ts'
+import { startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 
 const scenario = (fault: string, expectation = 'never: lost', length = '4s') => `brokers: 1
 topics: { payments: }

@@ -1,13 +1,13 @@
 import { Partitioners } from 'kafkajs'
 import { expect, it } from 'vitest'
-import { clusterForFaults } from '../helpers/faulty-cluster.ts'
-import { kcat } from '../helpers/kcat.ts'
-import { runOurs } from './kafka-commands/run-ours.ts'
+import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
 
 const partitioned = { createPartitioner: Partitioners.DefaultPartitioner }
 
 it('a snapshot under load is of one instant on all brokers, and has all that was acknowledged', async () => {
-  const { cluster, connected, kafka } = await clusterForFaults({
+  const { cluster, connected, kafka } = await startFaultyCluster({
     brokers: 3,
     topics: [{ name: 'orders', partitions: 6, replicationFactor: 1 }],
   })
@@ -54,7 +54,7 @@ it('a snapshot under load is of one instant on all brokers, and has all that was
 })
 
 it('brokers may be paused, killed or stopped while it is saved', async () => {
-  const { cluster, faults, read, write } = await clusterForFaults({ brokers: 3, topics: ['orders'] })
+  const { cluster, faults, read, write } = await startFaultyCluster({ brokers: 3, topics: ['orders'] })
   const large = 'x'.repeat(300_000)
   await write(large)
   await cluster.stopBroker(3)
@@ -70,12 +70,12 @@ it('brokers may be paused, killed or stopped while it is saved', async () => {
 })
 
 it('schemas, transactions, share groups and ACLs come back, and no producer id is given twice', async () => {
-  const { cluster, connected, kafka, read, write } = await clusterForFaults({
+  const { cluster, connected, kafka, read, write } = await startFaultyCluster({
     topics: ['orders'],
     schemaRegistry: true,
     security: true,
   })
-  const ours = async (line: string) => (await runOurs([...line.split(' '), '--bootstrap-server', cluster.bootstrap])).stdout
+  const ours = async (line: string) => (await runCli([...line.split(' '), '--bootstrap-server', cluster.bootstrap])).stdout
   const headers = { 'content-type': 'application/json' }
   const register = (subject: string) =>
     fetch(`${cluster.schemaRegistryUrl}/subjects/${subject}/versions`, {

@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { compressionNames } from '../../broker-core/kafka/env/codec.ts'
-import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
-import { kcat } from '../helpers/kcat.ts'
-import { projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
+import { kcat } from '../helpers/clients/kcat.ts'
+import { projectFolder, removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
 
 const findWarnings = (stderr: string) => stderr.match(/cannot be loaded, so slower code is used/g)
 

@@ -7,12 +7,12 @@ import { homedir, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { fetchJars } from '../interop/java/kafka-jars.mjs'
-import { examplesIn, type Example } from '../package/documentation.ts'
-import { run, start } from '../package/programs.ts'
-import { releases } from '../package/releases/frozen.ts'
-import { readJvmApi } from './public-api.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { fetchJars } from '../helpers/clients/kafka-jars.mjs'
+import { examplesIn, type Example } from '../helpers/project/documentation.ts'
+import { run, start } from '../helpers/releases/programs.ts'
+import { releases } from '../helpers/releases/frozen.ts'
+import { readJvmApi } from '../helpers/releases/jvm-api.ts'
 
 const sources = join(projectFolder, 'test', 'jvm')
 const { version } = JSON.parse(fs.readFileSync(join(projectFolder, 'package.json'), 'utf8')) as { version: string }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { checkAgainstModel } from '../helpers/lag-history-model.ts'
+import { checkAgainstModel } from '../helpers/checks/lag-history-model.ts'
 
 it.each([
   { groupCount: 1_000, days: 3, hoursPerNight: 2 },

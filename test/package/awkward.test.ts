@@ -1,10 +1,10 @@
 // Compares what the checkout's build and each release make of awkward data: `npx vitest run --project package awkward`.
 import { beforeAll, describe, expect, it } from 'vitest'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { runAwkwardPrograms, type AwkwardResults } from './releases/awkward-programs.ts'
-import { compareResults, formatChanges } from './releases/compare-results.ts'
-import { releases } from './releases/frozen.ts'
-import { awkwardDifferences } from './releases/result-differences.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { runAwkwardPrograms, type AwkwardResults } from '../helpers/releases/awkward-programs.ts'
+import { compareResults, formatChanges } from '../helpers/releases/compare-results.ts'
+import { releases } from '../helpers/releases/frozen.ts'
+import { awkwardDifferences } from '../helpers/releases/result-differences.ts'
 
 const recordings = releases().flatMap(({ name, awkward }) => (awkward === undefined ? [] : [{ name, recorded: awkward }]))
 
@@ -29,7 +29,7 @@ describe.for(recordings)('awkward data, compared with $name', recording => {
   // No release has recorded these rows yet. After listing one, run the test with `--update`, and review the file.
   if (next === undefined)
     it('has the reviewed results where it differs', async () => {
-      await expect(formatChanges(compare().explained)).toMatchFileSnapshot('releases/awkward-changes.txt')
+      await expect(formatChanges(compare().explained)).toMatchFileSnapshot('../helpers/releases/awkward-changes.txt')
     })
 })
 

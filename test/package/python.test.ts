@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { projectFolder } from '../tidy/source-files.ts'
-import { examplesIn } from './documentation.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
+import { examplesIn } from '../helpers/project/documentation.ts'
 
 const hasPython = (name: string) => spawnSync(name, ['-c', 'import sys; assert sys.version_info >= (3, 10)']).status === 0
 

@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process'
 import type { Page } from '@playwright/test'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import { unprintableShipment } from '../../src-main/learning/sample-shop/shop-records.ts'
-import { inspector, recordRows } from '../e2e/workbench.ts'
-import { recordedWorker, signIn } from '../helpers/recorded-connect.ts'
-import { springLetters, writeSamples } from '../helpers/recorded-dead-letters.ts'
-import { projectFolder } from '../helpers/serve-process.ts'
-import { examplesIn } from '../package/documentation.ts'
+import { inspector, recordRows } from '../helpers/app/browser-workbench.ts'
+import { recordedWorker, signIn } from '../helpers/data/recorded-connect.ts'
+import { createSpringDeadLetters, writeSamples } from '../helpers/data/recorded-dead-letters.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { examplesIn } from '../helpers/project/documentation.ts'
 import { followedOrder, writeOrderEvents } from './order-events.ts'
 import type { Stage } from './stage.ts'
 
@@ -127,7 +127,7 @@ async function writeDeadLetters({ bootstrap, call }: Stage): Promise<void> {
     ...(offset % 7 === 0 && { cause: `java.net.SocketTimeoutException: Read timed out after ${5_000 + offset} ms` }),
     ...(offset % 50 === 0 && { cause: 'java.lang.ArithmeticException: Rounding necessary' }),
   }))
-  await writeSamples(bootstrap, 'orders-dlt', springLetters(failed))
+  await writeSamples(bootstrap, 'orders-dlt', createSpringDeadLetters(failed))
 }
 
 /** Debezium's events for orders that are placed, paid and shipped, and for a few that are deleted. */

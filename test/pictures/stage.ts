@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { chromium, type Page } from '@playwright/test'
-import { longBrokerTimeouts } from '../e2e/shared-serve.ts'
-import { removeDataFolder, startServe } from '../helpers/serve-process.ts'
-import { connectWorkbench, type WorkbenchCalls } from '../helpers/workbench-call.ts'
+import { longBrokerTimeouts } from '../helpers/app/shared-serve.ts'
+import { removeDataFolder, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench, type WorkbenchCalls } from '../helpers/app/workbench-call.ts'
 
 /** The running product, of which the pictures are taken. */
 export interface Stage {

@@ -11,9 +11,9 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { readAllRecords } from '../helpers/read-records.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
-import { createSmallDisk } from '../helpers/small-disk.ts'
+import { readAllRecords } from '../helpers/clients/read-records.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
+import { createSmallDisk } from '../helpers/fakes/small-disk.ts'
 import { type Contents, declaredNames, toFiles, type TopicState } from './branches.ts'
 
 const upFlags = ['--no-ui', '--ready-json']

@@ -7,7 +7,7 @@ import { readRequestHeader, readResponseHeader } from '../../broker-core/kafka/p
 import { int32, string } from '../../broker-core/kafka/protocol/schema/primitives.ts'
 import { struct } from '../../broker-core/kafka/protocol/schema/struct.ts'
 import type { Layout } from '../../broker-core/kafka/protocol/schema/wire.ts'
-import { type FrameSample, recordedFrames } from './frame-samples.ts'
+import { type FrameSample, recordedFrames } from '../helpers/data/frame-samples.ts'
 
 const samples = recordedFrames().filter(it => it.frame.length < 2_000)
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { Api } from '../../broker-core/kafka/protocol/api.ts'
 import { decodeRequest, decodeResponse } from '../../broker-core/kafka/protocol/frames.ts'
 import { apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
-import { requestContent, responseContent } from './frame-content.ts'
+import { requestContent, responseContent } from '../helpers/data/frame-content.ts'
 
 /** A recorded request and response without the size fields, in this version of the API that names the file. */
 interface Sample {

@@ -7,8 +7,8 @@ import { apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
 import { array } from '../../broker-core/kafka/protocol/schema/array.ts'
 import { bytes, int64, nullableString, string, uuid } from '../../broker-core/kafka/protocol/schema/primitives.ts'
 import { field, struct } from '../../broker-core/kafka/protocol/schema/struct.ts'
-import { bulk, sampleCases } from '../helpers/bulk.ts'
-import { emptyFrames, type FrameSample, recordedFrames } from './frame-samples.ts'
+import { bulk, sampleCases } from '../helpers/project/bulk.ts'
+import { emptyFrames, type FrameSample, recordedFrames } from '../helpers/data/frame-samples.ts'
 
 /** Throws unless the frame is decoded, or rejected with a WireFormatError. */
 function decodesOrRefuses({ api, version, side }: FrameSample, frame: Uint8Array): void {

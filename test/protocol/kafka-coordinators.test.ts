@@ -5,7 +5,7 @@ import { startGroupCoordinator } from '../../broker-core/broker/coordinator/grou
 import { startTransactionCoordinator } from '../../broker-core/broker/coordinator/transactions/transaction-coordinator.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { batchSizeBytes } from '../../broker-core/kafka/records/batch-header.ts'
-import { ground, MemoryFactLog } from '../unit/broker/coordinator/ground.ts'
+import { createCoordinatorPorts, MemoryFactLog } from '../helpers/fakes/coordinator-ports.ts'
 
 /**
  * Segments written by Apache Kafka 4.3.1: a classic group with a static member, a consumer group with a pattern and a rack, a
@@ -17,7 +17,7 @@ const segment = (name: string): Uint8Array[] => {
 }
 
 async function groups() {
-  const at = ground()
+  const at = createCoordinatorPorts()
   const coordinator = startGroupCoordinator(at)
   coordinator.leadership.elected(new MemoryFactLog(0, 1, segment('consumer-offsets.segment')))
   await at.time.settle()
@@ -118,7 +118,7 @@ describe("our coordinators read what Kafka's coordinators wrote", () => {
   })
 
   it('TXN-15: transactional ids with their epochs, and the open transaction', async () => {
-    const at = ground()
+    const at = createCoordinatorPorts()
     const coordinator = startTransactionCoordinator(at)
     coordinator.leadership.elected(new MemoryFactLog(0, 1, segment('transaction-state.segment')))
     await at.time.settle()

@@ -16,7 +16,7 @@ import { shareRecordsByKey } from '../../broker-core/kafka/protocol/persisted/sh
 import { transactionRecordsByKey } from '../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import { allApis, knownApis } from '../../broker-core/kafka/protocol/registry.ts'
 import type { StructCodec } from '../../broker-core/kafka/protocol/schema/struct.ts'
-import { bulk } from '../helpers/bulk.ts'
+import { bulk } from '../helpers/project/bulk.ts'
 import { Chance, defaultOf, encodeBy, plain, type Value, valueBy } from './specification/reference-codec.ts'
 import { inRange, messageFiles, readMessage, type SpecField, type SpecMessage } from './specification/schema-files.ts'
 

@@ -5,8 +5,8 @@ import { decodeRequest, decodeResponse } from '../../broker-core/kafka/protocol/
 import { apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
 import { mergeActivity } from '../../broker-core/traffic/client-activity.ts'
 import { doctorFindings } from '../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { playedTraffic } from '../helpers/played-traffic.ts'
-import { type FrameSample, recordedFrames } from './frame-samples.ts'
+import { createFakeTraffic } from '../helpers/fakes/fake-traffic.ts'
+import { type FrameSample, recordedFrames } from '../helpers/data/frame-samples.ts'
 
 const frames = recordedFrames()
 /** The APIs of producers and consumers, from which most facts come. */
@@ -25,7 +25,7 @@ it('takes facts from damaged requests of real clients without failing, and leave
   assert(
     property(array(tuple(constantFrom(...exchanges), damage), { minLength: 20, maxLength: 60 }), steps => {
       stepCount += steps.length
-      const { nowMs, pass, traffic } = playedTraffic()
+      const { nowMs, pass, traffic } = createFakeTraffic()
       const peer = { connectionId: 1, principal: 'User:ANONYMOUS', remoteAddress: '127.0.0.1:1', isClosed: () => false }
       for (const [{ request, response }, changes] of steps) {
         const frame = request.frame.slice()

@@ -3,8 +3,8 @@ import { WireFormatError } from '../../broker-core/kafka/base/bytes/wire-format-
 import { type Api, hasVersion, oldestRequestVersion } from '../../broker-core/kafka/protocol/api.ts'
 import { decodeRequest, decodeResponse } from '../../broker-core/kafka/protocol/frames.ts'
 import { allApis, apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
-import { requestContent, responseContent } from './frame-content.ts'
-import { emptyFrames, type FrameSample, recordedFrames } from './frame-samples.ts'
+import { requestContent, responseContent } from '../helpers/data/frame-content.ts'
+import { emptyFrames, type FrameSample, recordedFrames } from '../helpers/data/frame-samples.ts'
 
 const caller = { correlationId: 9, clientId: 'versions' }
 

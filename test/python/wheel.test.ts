@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { toPythonVersion } from '../../packaging/python/wheel.mjs'
-import { run } from '../package/programs.ts'
-import { releases, type PythonApi } from '../package/releases/frozen.ts'
-import { distinct } from '../package/releases/on-node.ts'
-import { projectFolder } from '../tidy/source-files.ts'
-import { installWheel, type InstalledWheel } from './installed-wheel.mjs'
-import { findPythonBreaks, readPythonApi } from './public-api.ts'
+import { run } from '../helpers/releases/programs.ts'
+import { releases, type PythonApi } from '../helpers/releases/frozen.ts'
+import { distinct } from '../helpers/releases/on-node.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
+import { installWheel, type InstalledWheel } from '../helpers/releases/installed-wheel.mjs'
+import { findPythonBreaks, readPythonApi } from '../helpers/releases/python-api.ts'
 
 const config = join('packaging', 'python', 'pyproject.toml')
 let folder: string

@@ -1,7 +1,7 @@
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { firstMs } from '../helpers/recorded-directories.ts'
+import { firstMs } from '../helpers/data/recorded-directories.ts'
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 const bytes = (value: string) => new TextEncoder().encode(value)

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
-import { jarFolder, kafkaToolsMissing } from '../interop/java/kafka-jars.mjs'
+import { jarFolder, kafkaToolsMissing } from '../helpers/clients/kafka-jars.mjs'
 import {
   findChromium,
   findDisplay,

@@ -16,7 +16,7 @@ const connectionInputs = [
   'src-main/connections/connections.ts',
   'src-main/connections/probe-failure.ts',
   'src-main/connections/test-connection.ts',
-  'test/helpers/tunnels',
+  'test/helpers/clusters/tunnels',
 ]
 const packageInputs = ['electron.config.ts', 'package.json', 'packaging/native-codecs.mjs', 'src-main/setup']
 
@@ -34,7 +34,7 @@ export const suiteInputs = {
     'src-main/connections/authentication',
     'src-main/connections/pasted/security',
     'src-main/contract/calls/authentication.ts',
-    'test/helpers/kdc.ts',
+    'test/helpers/clusters/kdc.ts',
   ],
   tunnels: [
     'test/interop/tunnels',
@@ -54,9 +54,9 @@ export const suiteInputs = {
     'broker-core/broker/consensus',
     'broker-core/kafka/base',
     'broker-core/kafka/model/kafka-errors.ts',
-    'test/simulation/quorum',
-    'test/simulation/sim-clock.ts',
-    'test/simulation/sim-random.ts',
+    'test/helpers/simulation/quorum',
+    'test/helpers/simulation/sim-clock.ts',
+    'test/helpers/simulation/sim-random.ts',
   ],
   'franz-go': [
     'test/interop/franz-go',
@@ -72,7 +72,7 @@ export const suiteInputs = {
     'broker-core/kafka/protocol',
     'docs/guides/testing.md',
     'src-main/programs/serve.ts',
-    'test/helpers/share-workers.ts',
+    'test/helpers/checks/share-workers.ts',
   ],
   python: [
     'test/python',
@@ -85,6 +85,9 @@ export const suiteInputs = {
     'src-main/library/test-cluster',
     'src-main/programs/serve.ts',
     'test/bench/python_wheel.py',
+    'test/helpers/releases/installed-wheel.mjs',
+    'test/helpers/releases/public_api.py',
+    'test/helpers/releases/python-api.ts',
   ],
   wine: [
     'test/e2e/wine',

@@ -2,9 +2,9 @@ import { alterReassignments, electLeaders } from '../../broker-core/client/admin
 import { createPartitions, createTopics, deleteTopics } from '../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { noDisk } from '../compliance/no-disk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 import { startJournal } from './journal-workload.ts'
-import { pause, simClient, type ClientContext } from './sim-clients.ts'
+import { pause, simClient, type ClientContext } from '../helpers/simulation/sim-clients.ts'
 import type { Run, StartWorkload } from './workload.ts'
 
 const topic = 'journal'

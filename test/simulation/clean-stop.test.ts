@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
-import { noDisk } from '../compliance/no-disk.ts'
-import { bulk } from '../helpers/bulk.ts'
-import { createHistory } from './history.ts'
-import { type ClientContext, produceLoop, simClient } from './sim-clients.ts'
-import { createSimCluster } from './sim-cluster.ts'
-import { createSimWorld } from './sim-env.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
+import { bulk } from '../helpers/project/bulk.ts'
+import { createHistory } from '../helpers/simulation/history.ts'
+import { type ClientContext, produceLoop, simClient } from '../helpers/simulation/sim-clients.ts'
+import { createSimCluster } from '../helpers/simulation/sim-cluster.ts'
+import { createSimWorld } from '../helpers/simulation/sim-env.ts'
 
 const topic = 'life'
 /** For a producer that retries at once when it is refused. Others add their own back-off (librdkafka: 100 ms). */

@@ -4,9 +4,9 @@ import { fetchPartitions } from '../../broker-core/client/reading/fetch-partitio
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
-import { noDisk } from '../compliance/no-disk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 import { startChurn } from './churn-workload.ts'
-import { type ClientContext, onlyKafkaErrors, pause, sendOnce, simClient } from './sim-clients.ts'
+import { type ClientContext, onlyKafkaErrors, pause, sendOnce, simClient } from '../helpers/simulation/sim-clients.ts'
 import type { Run, StartWorkload } from './workload.ts'
 
 /** Segments of all topics roll, expire and are compacted within seconds. */

@@ -4,10 +4,10 @@ import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { noDisk } from '../compliance/no-disk.ts'
-import { pause } from './sim-clients.ts'
-import { createSimCluster } from './sim-cluster.ts'
-import { createSimWorld } from './sim-env.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
+import { pause } from '../helpers/simulation/sim-clients.ts'
+import { createSimCluster } from '../helpers/simulation/sim-cluster.ts'
+import { createSimWorld } from '../helpers/simulation/sim-env.ts'
 
 it.each(['leader', 'follower'])('RET-08: deleted records stay deleted when all brokers are killed and a %s leads', async role => {
   const world = createSimWorld(1, { delayMsMin: 0.05, delayMsMax: 0.5 })

@@ -1,8 +1,8 @@
 import { type Damage, damages, loseFiles } from './lost-files.ts'
 import { connectReader, readReplica } from './read-replica.ts'
-import type { SimCluster } from './sim-cluster.ts'
-import type { SimWorld } from './sim-env.ts'
-import { type SeededRandom, seededRandom } from './sim-random.ts'
+import type { SimCluster } from '../helpers/simulation/sim-cluster.ts'
+import type { SimWorld } from '../helpers/simulation/sim-env.ts'
+import { type SeededRandom, seededRandom } from '../helpers/simulation/sim-random.ts'
 
 /** One fault, as data, so that a plan can be printed, replayed and shortened. A `crash` is `kill -9`. */
 export type Fault = { readonly atMs: number; readonly forMs: number } & (

@@ -1,5 +1,5 @@
-import type { SimNetworkOptions } from './sim-network.ts'
-import { seededRandom } from './sim-random.ts'
+import type { SimNetworkOptions } from '../helpers/simulation/sim-network.ts'
+import { seededRandom } from '../helpers/simulation/sim-random.ts'
 
 /** The settings of a seed. Different settings exercise different code. */
 export interface Flavour {

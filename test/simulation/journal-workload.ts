@@ -1,9 +1,9 @@
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { noDisk } from '../compliance/no-disk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 import { isWholeView, viewsOf, viewText } from './cluster-views.ts'
 import { compareReplicas } from './replica-files.ts'
-import { consumeLoop, consumeOnce, pause, produceLoop, simClient, type ClientContext } from './sim-clients.ts'
+import { consumeLoop, consumeOnce, pause, produceLoop, simClient, type ClientContext } from '../helpers/simulation/sim-clients.ts'
 import type { Run, StartWorkload } from './workload.ts'
 
 const topic = 'journal'

@@ -7,7 +7,7 @@ import { batchIsControl, batchProducerId } from '../../broker-core/kafka/records
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import type { Ledger } from './ledger.ts'
 import type { MarkerWatch } from './marker-watch.ts'
-import { onlyKafkaErrors, pause, type ClientContext } from './sim-clients.ts'
+import { onlyKafkaErrors, pause, type ClientContext } from '../helpers/simulation/sim-clients.ts'
 
 export interface LedgerContext extends ClientContext {
   readonly ledger: Ledger

@@ -1,6 +1,6 @@
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { noDisk } from '../compliance/no-disk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 import { isWholeView, viewsOf, viewText } from './cluster-views.ts'
 import { heirsGroupOf, heirsLoop } from './heirs.ts'
 import { createLedger } from './ledger.ts'
@@ -20,7 +20,7 @@ import {
 import { createMarkerWatch } from './marker-watch.ts'
 import { compareReplicas } from './replica-files.ts'
 import { rivalsLoop } from './rival-clients.ts'
-import { pause, simClient } from './sim-clients.ts'
+import { pause, simClient } from '../helpers/simulation/sim-clients.ts'
 import { setTransactionLevel } from './transaction-level.ts'
 import type { Run, StartWorkload, Workload } from './workload.ts'
 

@@ -1,5 +1,5 @@
 import { cycleText, dependencyCycles, type Read, type Write } from './dependency-cycles.ts'
-import type { SimTime } from './sim-clock.ts'
+import type { SimTime } from '../helpers/simulation/sim-clock.ts'
 
 export type TransactionFate = 'open' | 'committed' | 'aborted' | 'unknown'
 

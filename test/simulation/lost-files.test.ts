@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
-import { noDisk } from '../compliance/no-disk.ts'
-import { sampleCases } from '../helpers/bulk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
+import { sampleCases } from '../helpers/project/bulk.ts'
 import type { Fault } from './faults.ts'
-import { createHistory } from './history.ts'
+import { createHistory } from '../helpers/simulation/history.ts'
 import { loseFiles } from './lost-files.ts'
 import { runScenario, withLostFiles } from './scenario.ts'
-import { simClient } from './sim-clients.ts'
-import { createSimCluster } from './sim-cluster.ts'
-import { createSimWorld } from './sim-env.ts'
+import { simClient } from '../helpers/simulation/sim-clients.ts'
+import { createSimCluster } from '../helpers/simulation/sim-cluster.ts'
+import { createSimWorld } from '../helpers/simulation/sim-env.ts'
 
 // `npm run sim -- --lose-files` searches with random damage.
 

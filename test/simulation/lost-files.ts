@@ -1,7 +1,7 @@
 import { parsePartitionDirectoryName } from '../../broker-core/kafka/model/file-names.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
-import type { SimulatedDisk } from './sim-disk.ts'
-import { seededRandom, type SeededRandom } from './sim-random.ts'
+import type { SimulatedDisk } from '../helpers/simulation/sim-disk.ts'
+import { seededRandom, type SeededRandom } from '../helpers/simulation/sim-random.ts'
 
 const deletions = ['broker', 'partition', 'metadata-log', 'newest-segment', 'any-segment', 'index', 'checkpoint'] as const
 export const damages = [...deletions, 'emptied', 'zero-filled', 'zeroed-page'] as const

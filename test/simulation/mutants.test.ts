@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { mutants } from './mutants.mjs'
-import { quorumMutants } from './quorum/mutants.ts'
-import { joiningMutants, leavingMutants, voterMutants } from './quorum/voter-mutants.ts'
+import { quorumMutants } from '../helpers/simulation/quorum/mutants.ts'
+import { joiningMutants, leavingMutants, voterMutants } from '../helpers/simulation/quorum/voter-mutants.ts'
 
 const projectFolder = new URL('../..', import.meta.url)
 

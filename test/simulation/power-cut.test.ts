@@ -2,11 +2,11 @@ import { expect, it } from 'vitest'
 import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
 import type { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
-import { bulk, sampleCases } from '../helpers/bulk.ts'
-import { endsOf, forgetfulProducer, writeUnannounced } from '../helpers/unannounced-writes.ts'
+import { bulk, sampleCases } from '../helpers/project/bulk.ts'
+import { endsOf, createUnannouncedProducer, writeUnannounced } from '../helpers/clients/unannounced-writes.ts'
 import { transactional } from './ledger-clients.ts'
 import { createMachine, runPowerCut } from './power-cut.ts'
-import { onlyKafkaErrors, pause } from './sim-clients.ts'
+import { onlyKafkaErrors, pause } from '../helpers/simulation/sim-clients.ts'
 
 const at = { topic: 'ledger', partition: 0 }
 type End = 'commit' | 'abort' | 'open'
@@ -114,7 +114,13 @@ it('TXN-17: without verification, a hanging transaction stays as it is', async (
   await machine.run(2, async client => {
     const name = 'transaction.partition.verification.enable'
     await alterConfigs(client, { type: 'broker', name: '' }, [{ name, operation: 'set', value: 'false' }])
-    await writeUnannounced(client, at, await forgetfulProducer(client, 'till'), 'hangs', machine.context.env.clock.nowMs())
+    await writeUnannounced(
+      client,
+      at,
+      await createUnannouncedProducer(client, 'till'),
+      'hangs',
+      machine.context.env.clock.nowMs(),
+    )
     await restartWith(machine, {})
     expect(await endsOf(client, at)).toEqual({ stable: 0, end: 1 })
   })

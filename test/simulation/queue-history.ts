@@ -1,4 +1,4 @@
-import type { History } from './history.ts'
+import type { History } from '../helpers/simulation/history.ts'
 
 /** A time in which a worker certainly held a record, because neither its session nor the leader changed. */
 export interface Holding {

@@ -7,7 +7,7 @@ import { shareFetch } from '../../broker-core/kafka/protocol/messages/78-share-f
 import { shareAcknowledge } from '../../broker-core/kafka/protocol/messages/79-share-acknowledge.ts'
 import { viewsOf } from './cluster-views.ts'
 import type { QueueHistory } from './queue-history.ts'
-import { type ClientContext, onlyKafkaErrors, pause, until } from './sim-clients.ts'
+import { type ClientContext, onlyKafkaErrors, pause, until } from '../helpers/simulation/sim-clients.ts'
 import type { Run } from './workload.ts'
 
 export const queueGroup = 'queue'

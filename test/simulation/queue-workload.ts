@@ -5,11 +5,11 @@ import { fetchPartitions } from '../../broker-core/client/reading/fetch-partitio
 import { decodeShareRecord } from '../../broker-core/kafka/protocol/persisted/share/share-record.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { type RecordHeader, recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
-import { noDisk } from '../compliance/no-disk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 import { startJournal } from './journal-workload.ts'
 import { QueueHistory } from './queue-history.ts'
 import { lockMs, queueGroup, work, type WorkerContext } from './queue-worker.ts'
-import { type ClientContext, onlyKafkaErrors, pause, simClient } from './sim-clients.ts'
+import { type ClientContext, onlyKafkaErrors, pause, simClient } from '../helpers/simulation/sim-clients.ts'
 import type { Run, StartWorkload } from './workload.ts'
 
 const deadLetterTopic = 'dlq.queue'

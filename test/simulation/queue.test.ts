@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { bulk } from '../helpers/bulk.ts'
+import { bulk } from '../helpers/project/bulk.ts'
 import { oneCrash } from './faults.ts'
 import { startQueue } from './queue-workload.ts'
 import { runScenario, type ScenarioOptions } from './scenario.ts'

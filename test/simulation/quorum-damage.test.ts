@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { vote } from '../../broker-core/kafka/protocol/messages/52-vote.ts'
 import { zeroUuid } from '../../broker-core/kafka/base/bytes/uuid.ts'
-import { bulk } from '../helpers/bulk.ts'
-import { type QuorumWorld, quorumWorld, type SimNode } from './quorum/quorum-world.ts'
-import { storm } from './quorum/storm.ts'
-import { part } from './quorum/voter-changes.ts'
+import { bulk } from '../helpers/project/bulk.ts'
+import { type QuorumWorld, quorumWorld, type SimNode } from '../helpers/simulation/quorum/quorum-world.ts'
+import { storm } from '../helpers/simulation/quorum/storm.ts'
+import { part } from '../helpers/simulation/quorum/voter-changes.ts'
 
 const seeds = Number(process.env.QUORUM_SEEDS ?? bulk(2, 30))
 

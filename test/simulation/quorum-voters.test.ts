@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { bulk } from '../helpers/bulk.ts'
-import { storm } from './quorum/storm.ts'
+import { bulk } from '../helpers/project/bulk.ts'
+import { storm } from '../helpers/simulation/quorum/storm.ts'
 
 const seeds = Number(process.env.QUORUM_SEEDS ?? bulk(8, 24))
 /** With fewer than six, it may happen that no controller loses its disk. */

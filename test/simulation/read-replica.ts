@@ -5,11 +5,11 @@ import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { batchLastOffset } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
-import { noDisk } from '../compliance/no-disk.ts'
-import { createHistory } from './history.ts'
-import { onlyKafkaErrors, pause, simClient } from './sim-clients.ts'
-import type { SimCluster } from './sim-cluster.ts'
-import type { SimWorld } from './sim-env.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
+import { createHistory } from '../helpers/simulation/history.ts'
+import { onlyKafkaErrors, pause, simClient } from '../helpers/simulation/sim-clients.ts'
+import type { SimCluster } from '../helpers/simulation/sim-cluster.ts'
+import type { SimWorld } from '../helpers/simulation/sim-env.ts'
 
 export interface Reader {
   readonly client: KafkaClient

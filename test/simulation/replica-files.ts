@@ -9,7 +9,7 @@ import {
 } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
-import type { SimCluster } from './sim-cluster.ts'
+import type { SimCluster } from '../helpers/simulation/sim-cluster.ts'
 
 /** Checks that the disks of all brokers hold the same bytes, and describes the differences. */
 export function compareReplicas(cluster: SimCluster, topic: string, partitions: number): string[] {

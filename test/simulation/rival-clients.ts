@@ -1,9 +1,9 @@
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
-import { noDisk } from '../compliance/no-disk.ts'
+import { noDisk } from '../helpers/fakes/no-disk.ts'
 import { type LedgerContext, startPositions, transactional, transactOnce } from './ledger-clients.ts'
-import { pause, simClient, until } from './sim-clients.ts'
-import type { SimProcess } from './sim-clock.ts'
-import type { RunningProcess } from './sim-env.ts'
+import { pause, simClient, until } from '../helpers/simulation/sim-clients.ts'
+import type { SimProcess } from '../helpers/simulation/sim-clock.ts'
+import type { RunningProcess } from '../helpers/simulation/sim-env.ts'
 import type { Run } from './workload.ts'
 
 const transactionalId = 'rivals'

@@ -1,11 +1,11 @@
 import { createFaultInjector, planOf, type Fault, type PlanOptions, usualKinds } from './faults.ts'
-import { type FileRules, fileRules } from './file-rules.ts'
+import { type FileRules, fileRules } from '../helpers/simulation/file-rules.ts'
 import { flavourOf } from './flavour.ts'
-import { createHistory } from './history.ts'
+import { createHistory } from '../helpers/simulation/history.ts'
 import { startJournal } from './journal-workload.ts'
 import { compareMetadataLogs, findFencedLeaders } from './replica-files.ts'
-import { createSimCluster, type SimCluster, type SimClusterOptions } from './sim-cluster.ts'
-import { createSimWorld } from './sim-env.ts'
+import { createSimCluster, type SimCluster, type SimClusterOptions } from '../helpers/simulation/sim-cluster.ts'
+import { createSimWorld } from '../helpers/simulation/sim-env.ts'
 import type { Run, StartWorkload, Workload } from './workload.ts'
 
 export interface ScenarioOptions extends PlanOptions {

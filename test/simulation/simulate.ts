@@ -1,4 +1,4 @@
-import { type FileRulesName, fileRules, fileRulesNames } from './file-rules.ts'
+import { type FileRulesName, fileRules, fileRulesNames } from '../helpers/simulation/file-rules.ts'
 import { report, shortened } from './shorten.ts'
 import { runScenario, type Outcome, type ScenarioOptions, withLostFiles } from './scenario.ts'
 import { workloadNames, workloadOf, workloadProperties, workloads, type WorkloadName } from './workloads.ts'

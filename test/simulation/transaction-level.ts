@@ -1,7 +1,7 @@
 import { describeFeatures } from '../../broker-core/client/admin/cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { updateFeatures } from '../../broker-core/kafka/protocol/messages/57-update-features.ts'
-import { type ClientContext, onlyKafkaErrors, pause } from './sim-clients.ts'
+import { type ClientContext, onlyKafkaErrors, pause } from '../helpers/simulation/sim-clients.ts'
 
 const feature = 'transaction.version'
 const upgrade = 1

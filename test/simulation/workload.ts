@@ -1,6 +1,6 @@
-import type { History } from './history.ts'
-import type { SimCluster } from './sim-cluster.ts'
-import type { SimWorld } from './sim-env.ts'
+import type { History } from '../helpers/simulation/history.ts'
+import type { SimCluster } from '../helpers/simulation/sim-cluster.ts'
+import type { SimWorld } from '../helpers/simulation/sim-env.ts'
 
 /** The parts of a run. */
 export interface Run {

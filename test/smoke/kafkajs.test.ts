@@ -1,8 +1,8 @@
 import { type ConsumerConfig, type Kafka, Partitioners, type Producer } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createTestKafka } from '../e2e/kafka-client.ts'
-import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
-import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
+import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
 
 describe('kafkajs on three brokers', () => {
   let cluster: InProcessCluster

@@ -2,13 +2,13 @@ import { Partitioners } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { alterGroupOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
-import { createTestKafka } from '../e2e/kafka-client.ts'
-import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
+import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 it('does not call a group caught up while an acknowledged record is waiting for replication', async () => {
   const properties = { 'broker.session.timeout.ms': 100_000, 'replica.lag.time.max.ms': 100_000 }
-  const cluster = await clusterOfLibrary({ brokers: 2, topics: ['orders'], properties })
+  const cluster = await startLibraryCluster({ brokers: 2, topics: ['orders'], properties })
   const kafka = createTestKafka(cluster.bootstrap)
   // kafkajs sets offsets through a consumer, whose last fetch waits five seconds.
   const admin = createClient({ bootstrap: cluster.bootstrap, clientId: 'test' }, steadyEnv())

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { bulk } from '../helpers/bulk.ts'
-import { type RowTopics, startRowTopics } from '../helpers/serializers/row-topics.ts'
-import { order, rows, type SerializedRecord } from '../helpers/serializers/table.ts'
-import { exportAndImport, produceNew, resend } from '../helpers/serializers/writes.ts'
+import { bulk } from '../helpers/project/bulk.ts'
+import { type RowTopics, startRowTopics } from '../helpers/checks/serializers/row-topics.ts'
+import { order, rows, type SerializedRecord } from '../helpers/checks/serializers/table.ts'
+import { exportAndImport, produceNew, resend } from '../helpers/checks/serializers/writes.ts'
 
 /** One for each library, which together have every format, and ids in both the payload and the headers. */
 const quickTopics = [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sourceFiles } from './source-files.ts'
+import { sourceFiles } from '../helpers/project/source-files.ts'
 
 /** The only files that may interpret the text of an error, each with the third party that offers nothing else. */
 const boundaries: Readonly<Record<string, string>> = {

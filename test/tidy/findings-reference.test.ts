@@ -11,7 +11,7 @@ import {
   replacedRoles,
 } from '../../src-main/contract/finding-catalogue.ts'
 import { everydayQuestions } from '../../src-main/contract/views/explanations.ts'
-import { projectFolder } from './source-files.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
 
 const path = join(projectFolder, 'docs/reference/findings.md')
 const reference = readFileSync(path, 'utf8')

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { listFiles, projectFolder } from './source-files.ts'
+import { listFiles, projectFolder } from '../helpers/project/source-files.ts'
 
 const frozenPaths = [
   'releases',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { namedImportsOf, sourceFiles } from './source-files.ts'
+import { namedImportsOf, sourceFiles } from '../helpers/project/source-files.ts'
 
 type Graph = ReadonlyMap<string, readonly string[]>
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { projectFolder } from './source-files.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
 
 /** Each folder with the folders that it may import, in the order of the table in docs/internals/layers.md. */
 export type ImportTable = ReadonlyMap<string, readonly string[]>

@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs'
 import { builtinModules } from 'node:module'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { type ImportTable, readImportTable, rowOf } from './import-table.ts'
-import { importsOf, sourceFiles } from './source-files.ts'
+import { importsOf, listFiles, projectFolder, sourceFiles } from '../helpers/project/source-files.ts'
 
 const nodeFolders = ['broker-core/kafka/env/node/', 'broker-core/client/node/']
 /** Plain JavaScript packages that need no dependencies, Node or DOM. */
@@ -110,6 +112,25 @@ describe('imports', () => {
         .map(target => `${file.path} -> ${target}`),
     )
     expect(outside).toEqual([])
+  })
+
+  it('a folder of tests imports from no other, so that shared code is found in test/helpers', () => {
+    const shared = ['fixtures', 'helpers', 'setup']
+    const findFolder = (path: string) => /^test\/([^/]+)\//.exec(path)?.[1]
+    const wrong = sourceFiles(['test'])
+      .filter(file => findFolder(file.path) !== 'fixtures')
+      .flatMap(file =>
+        importsOf(file)
+          .filter(target => ![undefined, findFolder(file.path), ...shared].includes(findFolder(target)))
+          .map(target => `${file.path} -> ${target}`),
+      )
+    expect(wrong).toEqual([])
+  })
+
+  it('every test helper is in the folder of its subject, and CONTRIBUTING.md lists those folders', () => {
+    const contributing = readFileSync(join(projectFolder, 'CONTRIBUTING.md'), 'utf8')
+    const listed = [...contributing.matchAll(/^\| `test\/helpers\/([^`]+)` \|/gm)].map(([, folder]) => folder)
+    expect([...new Set(listFiles(['test/helpers']).map(path => path.split('/')[2]))].sort()).toEqual(listed)
   })
 
   it('features of the window do not import each other; editor alone imports monaco', () => {

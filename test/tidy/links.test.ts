@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
-import { projectFolder, sourceFiles } from './source-files.ts'
+import { projectFolder, sourceFiles } from '../helpers/project/source-files.ts'
 import { findMissingPaths } from './source-paths.ts'
 
 const foldersWithReadmes = ['broker-core', 'src-main', 'src-renderer']

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { pagesWithExamples, readCodeBlocks } from '../examples/shell-examples.ts'
+import { pagesWithExamples, readCodeBlocks } from '../helpers/project/shell-examples.ts'
 
 it('every shell example is fenced as sh, so that the examples suite finds it', () => {
   const command = /^(?:\$ )?(?:brokerbench|curl|docker|kcat|node|npm|npx) /m

@@ -11,7 +11,7 @@ import { openManual } from '../../src-main/base/process/open-manual.ts'
 import { findingIds } from '../../src-main/contract/finding-catalogue.ts'
 import { failureLinks, formatFailureCommand, linkToFinding } from '../../src-main/shared/wording/manual-links.ts'
 import type { ManualSearch } from '../../src-renderer/app/palette/use-manual-actions.ts'
-import { projectFolder } from './source-files.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
 
 let out: string
 let manual: string

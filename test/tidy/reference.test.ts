@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { projectFolder } from './source-files.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
 
 const readText = (path: string) => readFileSync(join(projectFolder, path), 'utf8')
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sourceFiles } from './source-files.ts'
+import { sourceFiles } from '../helpers/project/source-files.ts'
 
 const pages = sourceFiles(['docs/rules'], /\.md$/)
 const defined = pages.flatMap(page => [...page.text.matchAll(/\*\*([A-Z]+-\d\d)\*\*/g)].map(match => match[1] as string))

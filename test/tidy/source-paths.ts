@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { expandBraces } from './import-table.ts'
-import { listFiles, projectFolder } from './source-files.ts'
+import { listFiles, projectFolder } from '../helpers/project/source-files.ts'
 
 const sourceFolders = ['.ci', 'broker-core', 'docs', 'packaging', 'src-main', 'src-renderer', 'test']
 const projectPaths = [...readdirSync(projectFolder), ...listFiles(sourceFolders)]

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ImportGraph } from '../setup/import-graph.mjs'
 import { commonInputs, isInput, suiteInputs } from '../setup/suite-inputs.mjs'
-import { projectFolder, sourceFiles } from './source-files.ts'
+import { projectFolder, sourceFiles } from '../helpers/project/source-files.ts'
 
 /** Prefixes of the files that only set up these tests, and that the suites of every commit use in the same way. */
 const sharedSetup = [
@@ -14,22 +14,24 @@ const sharedSetup = [
   'src-main/contract/views/app.ts',
   'src-main/settings/',
   'src-main/setup/steps.mjs',
-  'test/e2e/kafka-client.ts',
-  'test/e2e/shared-serve.ts',
-  'test/e2e/workbench.ts',
-  'test/helpers/broker-conversation.ts',
-  'test/helpers/caught-up.ts',
-  'test/helpers/free-ports.ts',
-  'test/helpers/in-process-cluster.ts',
-  'test/helpers/json-process.ts',
-  'test/helpers/kcat.ts',
-  'test/helpers/mock-registry.ts',
-  'test/helpers/serve-process.ts',
-  'test/helpers/sign-in/',
-  'test/helpers/steady-env.ts',
-  'test/helpers/workbench-',
-  'test/package/',
-  'test/tidy/source-files.ts',
+  'test/helpers/app/browser-workbench.ts',
+  'test/helpers/app/serve-process.ts',
+  'test/helpers/app/shared-serve.ts',
+  'test/helpers/app/workbench-',
+  'test/helpers/checks/authentication/',
+  'test/helpers/clients/broker-requests.ts',
+  'test/helpers/clients/json-process.ts',
+  'test/helpers/clients/kafkajs-client.ts',
+  'test/helpers/clients/kcat.ts',
+  'test/helpers/clusters/in-process-cluster.ts',
+  'test/helpers/fakes/mock-registry.ts',
+  'test/helpers/project/documentation.ts',
+  'test/helpers/project/source-files.ts',
+  'test/helpers/releases/',
+  'test/helpers/system/free-ports.ts',
+  'test/helpers/waiting/caught-up.ts',
+  'test/helpers/waiting/eventually.ts',
+  'test/helpers/waiting/steady-env.ts',
 ]
 
 it('every declared input exists', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { testFolders } from '../setup/test-folders.mjs'
-import { sourceFiles } from './source-files.ts'
+import { sourceFiles } from '../helpers/project/source-files.ts'
 
 const vitestFolders = testFolders.map(({ folder }) => `test/${folder}/`)
 const isVitestFile = (path: string) => /\.test\.tsx?$/.test(path) && vitestFolders.some(folder => path.startsWith(folder))

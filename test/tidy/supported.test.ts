@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { knownApis } from '../../broker-core/kafka/protocol/registry.ts'
-import { conversation } from '../helpers/broker-conversation.ts'
-import { startCluster } from '../helpers/in-process-cluster.ts'
-import { projectFolder } from './source-files.ts'
+import { createBrokerRequester } from '../helpers/clients/broker-requests.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { projectFolder } from '../helpers/project/source-files.ts'
 
 const page = readFileSync(join(projectFolder, 'docs', 'reference', 'supported.md'), 'utf8')
 
@@ -25,7 +25,7 @@ function tableOf(name: string): string[][] {
 async function servedKeys(): Promise<ReadonlySet<number>> {
   const cluster = await startCluster({ brokers: 1 })
   onTestFinished(() => cluster.close())
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(() => talk.close())
   const request = { ...apiVersions.request.zero, clientSoftwareName: 'a', clientSoftwareVersion: '1' }
   const ports = [cluster.bootstrap[0]?.port ?? 0, cluster.broker(1)?.controllerPort ?? 0]

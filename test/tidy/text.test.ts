@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sourceFiles, type SourceFile } from './source-files.ts'
+import { sourceFiles, type SourceFile } from '../helpers/project/source-files.ts'
 
 const product = ['broker-core', 'src-main', 'src-renderer']
 const everything = [...product, 'test']

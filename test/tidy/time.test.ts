@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sourceFiles } from './source-files.ts'
+import { sourceFiles } from '../helpers/project/source-files.ts'
 
 /** The code that the simulation runs in virtual time. */
 const servicesWithPorts = ['src-main/sampling', 'src-main/monitoring', 'src-main/library/test-cluster']

@@ -8,9 +8,9 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import kafkajs from 'kafkajs'
-import { startOurs } from '../bench/cluster.mjs'
-import { createTopics } from '../bench/load.mjs'
-import { waitUntil } from '../bench/measure.mjs'
+import { startOurs } from '../helpers/benchmarks/cluster.mjs'
+import { createTopics } from '../helpers/benchmarks/load.mjs'
+import { waitUntil } from '../helpers/benchmarks/measure.mjs'
 
 const { values: options } = parseArgs({
   options: {

@@ -15,8 +15,8 @@ if (python === undefined) {
   say(`did not run: ${reason}`)
   process.exit(1)
 }
-const { tortureCopy } = await import('./copy.mjs')
-const { generator } = await import('./random.mjs')
+const { tortureCopy } = await import('../helpers/checks/torture/copy.mjs')
+const { generator } = await import('../helpers/checks/torture/random.mjs')
 const seed = argument('seed', Date.now() % 1_000_000)
 say(`seed ${seed}`)
 const startedAt = performance.now()

@@ -8,9 +8,9 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import kafkajs from 'kafkajs'
 import { ensureBuild, ensureDependencies } from '../../src-main/setup/steps.mjs'
-import { startBrokerProcesses } from '../helpers/broker-processes.mjs'
-import { generator } from './random.mjs'
-import { violations } from './violations.mjs'
+import { startBrokerProcesses } from '../helpers/clusters/broker-processes.mjs'
+import { generator } from '../helpers/checks/torture/random.mjs'
+import { violations } from '../helpers/checks/torture/violations.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
 const argument = (name, fallback) => {

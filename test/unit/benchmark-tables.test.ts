@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { Table } from '../bench/benchmark.d.ts'
-import { countOtherTicks, findPeak } from '../bench/other-load.mjs'
-import { formatTable, replaceSection } from '../bench/tables.mjs'
+import type { Table } from '../helpers/benchmarks/benchmark.d.ts'
+import { countOtherTicks, findPeak } from '../helpers/benchmarks/other-load.mjs'
+import { formatTable, replaceSection } from '../helpers/benchmarks/tables.mjs'
 
 const format = (sides: Record<string, Table>) => formatTable(new Map(Object.entries(sides))).split('\n')
 

@@ -10,7 +10,7 @@ import { installation } from '../../packaging/try-installation.mjs'
 import { readExamples } from '../../packaging/try-program.mjs'
 import { codecsFor, unpackArguments } from '../../packaging/native-codecs.mjs'
 import { listImportedPackages, onlyShipped } from '../../packaging/release-files.mjs'
-import { projectFolder } from '../helpers/serve-process.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 /** electron-builder checks the whole configuration in `test/e2e/window/packaged.spec.ts`. */
 it('one configuration has the installers of all systems', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { violations } from '../torture/violations.mjs'
+import { violations } from '../helpers/checks/torture/violations.mjs'
 
 const sent = new Set(['a:0', 'a:1', 'a:2', 'b:0'])
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { LargeCluster } from '../../helpers/large-cluster/large-cluster.ts'
+import type { LargeCluster } from '../../helpers/clusters/large-cluster/large-cluster.ts'
 
 const schema = JSON.stringify({ type: 'record', name: 'Event', fields: [{ name: 'id', type: 'long' }] })
 const notFound = { error_code: 40_401, message: 'Not found' }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
 import { fail } from '../../../src-main/setup/steps.mjs'
-import { buildTool } from '../build-tool.mjs'
+import { buildTool } from '../../helpers/project/build-tool.mjs'
 import { conditionsOption } from './conditions.mjs'
 
 const options = { scale: { type: 'string', default: '1' }, conditions: { type: 'string' }, nearby: { type: 'boolean' } }

@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { buildTool } from '../build-tool.mjs'
-import { observeProcesses, startProgram } from '../cluster.mjs'
+import { buildTool } from '../../helpers/project/build-tool.mjs'
+import { observeProcesses, startProgram } from '../../helpers/benchmarks/cluster.mjs'
 import { openBrowser, withPage } from '../ui/browser.mjs'
 
 /** The id of the connection that `brokerbench open` creates. */
@@ -54,7 +54,7 @@ async function forkCompany(args) {
 
 async function startApp(run, { bootstrap, registry }) {
   const folder = mkdtempSync(join(run.scratch, 'app-'))
-  const tool = await buildTool(join(import.meta.dirname, '../../helpers/workbench-call.ts'), folder, 'workbench-call.mjs')
+  const tool = await buildTool(join(import.meta.dirname, '../../helpers/app/workbench-call.ts'), folder, 'workbench-call.mjs')
   const { connectWorkbench } = await import(pathToFileURL(tool).href)
   const file = join(folder, 'blocks')
   writeFileSync(file, '')

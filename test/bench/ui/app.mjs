@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { buildTool } from '../build-tool.mjs'
+import { buildTool } from '../../helpers/project/build-tool.mjs'
 import { fillOrders } from '../orders.mjs'
 import { openBrowser, withPage } from './browser.mjs'
 

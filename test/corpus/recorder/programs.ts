@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
-import { projectFolder } from '../../tidy/source-files.ts'
-import { fetchJars } from '../../interop/java/kafka-jars.mjs'
+import { projectFolder } from '../../helpers/project/source-files.ts'
+import { fetchJars } from '../../helpers/clients/kafka-jars.mjs'
 import { findGoApplications, findPythonClients } from '../../setup/requirements.mjs'
 
 const sources = join(projectFolder, 'test', 'corpus', 'applications')

@@ -1,7 +1,7 @@
 import { expect } from '@playwright/test'
-import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { goTo, inspector, openWorkbench, recordRows } from '../workbench.ts'
+import { commitOffsets, createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { goTo, inspector, openWorkbench, recordRows } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 

@@ -1,7 +1,14 @@
 import { expect, type Page, test } from '@playwright/test'
-import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { brokerRows, expectNothingCut, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
+import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import {
+  brokerRows,
+  expectNothingCut,
+  messagesTable,
+  openWorkbench,
+  recordRows,
+  workbench,
+} from '../../helpers/app/browser-workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 

@@ -1,8 +1,8 @@
 import { expect, type Page } from '@playwright/test'
 import type { Finding, Verdict } from '../../../src-main/contract/views/findings.ts'
-import { commitOffsets, createTestKafka, createTopics } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { goTo, openWorkbench, workbench } from '../workbench.ts'
+import { commitOffsets, createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { goTo, openWorkbench, workbench } from '../../helpers/app/browser-workbench.ts'
 
 const topic = 'crates'
 const group = 'porters'

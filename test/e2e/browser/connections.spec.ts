@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url'
 import { expect, type Page } from '@playwright/test'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
-import { recordedWorker, signIn } from '../../helpers/recorded-connect.ts'
-import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { test } from '../shared-serve.ts'
-import { goTo, brokerRows, openWorkbench, typeToFind } from '../workbench.ts'
+import { recordedWorker, signIn } from '../../helpers/data/recorded-connect.ts'
+import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { goTo, brokerRows, openWorkbench, typeToFind } from '../../helpers/app/browser-workbench.ts'
 
 let other: ServeProcess
 test.beforeAll(async () => {

@@ -1,8 +1,8 @@
 import { expect, type Page } from '@playwright/test'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
+import { inspector, messagesTable, openWorkbench, recordRows, workbench } from '../../helpers/app/browser-workbench.ts'
 
 test.beforeEach(({ serve }) => forgetSettings(serve))
 

@@ -1,9 +1,9 @@
 import { expect, type Page } from '@playwright/test'
-import { springLetters, writeSamples } from '../../helpers/recorded-dead-letters.ts'
-import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, openWorkbench, recordRows } from '../workbench.ts'
+import { createSpringDeadLetters, writeSamples } from '../../helpers/data/recorded-dead-letters.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
+import { inspector, openWorkbench, recordRows } from '../../helpers/app/browser-workbench.ts'
 
 const panel = (page: Page) => page.getByRole('tabpanel').filter({ visible: true }).first()
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name }).filter({ visible: true }).last()
@@ -16,7 +16,9 @@ async function fail(serve: ServeProcess, topic: string, count: number): Promise<
     await workbench.call('topics.create', { connection: 'local', topic: name, partitions: 1, replicationFactor: 1 })
   workbench.close()
   const rare = { cause: 'java.lang.ArithmeticException: Rounding necessary' }
-  const letters = springLetters(Array.from({ length: count }, (_, offset) => ({ topic, offset, ...(offset % 10 === 0 && rare) })))
+  const letters = createSpringDeadLetters(
+    Array.from({ length: count }, (_, offset) => ({ topic, offset, ...(offset % 10 === 0 && rare) })),
+  )
   await writeSamples(
     serve.bootstrap,
     topic,
@@ -89,7 +91,7 @@ test('replays an edited Avro record with its schema, and keeps an edit that does
     const schema = JSON.stringify({ type: 'record', name: 'Refund', fields: [{ name: 'cents', type: 'int' }] })
     await workbench.call('registry.register', { connection: 'local', subject: 'refunds-value', type: 'AVRO', schema })
     const framed = (cents: number) => Uint8Array.of(0, 0, 0, 0, 1, 2 * cents)
-    const letters = springLetters([{ topic: 'refunds', offset: 7 }]).map(letter => ({ ...letter, value: framed(5) }))
+    const letters = createSpringDeadLetters([{ topic: 'refunds', offset: 7 }]).map(letter => ({ ...letter, value: framed(5) }))
     await writeSamples(serve.bootstrap, 'refunds-dlt', letters)
     await openWorkbench(page, serve.workbench)
     await open(page, 'refunds-dlt/dead-letters')

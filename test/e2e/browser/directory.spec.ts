@@ -1,7 +1,7 @@
 import { expect, test } from '@playwright/test'
-import { unpackRecording } from '../../helpers/recorded-directories.ts'
-import { removeDataFolder, startServe } from '../../helpers/serve-process.ts'
-import { goTo, openWorkbench, recordRows } from '../workbench.ts'
+import { unpackRecording } from '../../helpers/data/recorded-directories.ts'
+import { removeDataFolder, startServe } from '../../helpers/app/serve-process.ts'
+import { goTo, openWorkbench, recordRows } from '../../helpers/app/browser-workbench.ts'
 
 test('shows an opened directory of Apache Kafka as files, with what happened while its broker ran', async ({ page }) => {
   const recording = unpackRecording('kafka')

@@ -3,11 +3,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
 import type { Admin } from 'kafkajs'
-import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, deleteTopic, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { inspector, messagesTable, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
+import type { ServeProcess } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, deleteTopic, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import {
+  inspector,
+  messagesTable,
+  openWorkbench,
+  recordRows,
+  typeToFind,
+  workbench,
+} from '../../helpers/app/browser-workbench.ts'
 
 const readable = 'mixed-values'
 const doomed = 'doomed'

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { expect, type Page } from '@playwright/test'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
-import { goTo, openWorkbench, typeToFind } from '../workbench.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
+import { goTo, openWorkbench, typeToFind } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 

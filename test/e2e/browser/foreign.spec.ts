@@ -1,9 +1,9 @@
 import { expect, type Page } from '@playwright/test'
 import type { Consumer } from 'kafkajs'
-import { startProxiedBroker, type ProxiedBroker } from '../../helpers/proxied-broker.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
+import { startProxiedBroker, type ProxiedBroker } from '../../helpers/clusters/proxied-broker.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, createTestKafka, quickConsumer } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
 import {
   brokerRows,
@@ -14,7 +14,7 @@ import {
   searchProgress,
   workbench,
   showStorage,
-} from '../workbench.ts'
+} from '../../helpers/app/browser-workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 

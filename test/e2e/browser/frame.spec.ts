@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, type Page } from '@playwright/test'
-import { projectFolder, removeDataFolder, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { projectFolder, removeDataFolder, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
 import { searchManual } from '../search-manual.ts'
-import { forgetSettings, longBrokerTimeouts, test } from '../shared-serve.ts'
-import { copiedText, openWorkbench, typeToFind } from '../workbench.ts'
+import { forgetSettings, longBrokerTimeouts, test } from '../../helpers/app/shared-serve.ts'
+import { copiedText, openWorkbench, typeToFind } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 

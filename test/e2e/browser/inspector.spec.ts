@@ -1,8 +1,16 @@
 import { expect } from '@playwright/test'
 import type { Locator, Page } from '@playwright/test'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { copiedText, inspector, messagesTable, openWorkbench, recordRows, workbench, showStorage } from '../workbench.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import {
+  copiedText,
+  inspector,
+  messagesTable,
+  openWorkbench,
+  recordRows,
+  workbench,
+  showStorage,
+} from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 

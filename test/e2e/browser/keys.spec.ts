@@ -1,7 +1,7 @@
 import { expect } from '@playwright/test'
-import { createTestKafka, createTopics } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { openWorkbench, workbench } from '../workbench.ts'
+import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { openWorkbench, workbench } from '../../helpers/app/browser-workbench.ts'
 
 const firstMs = Date.UTC(2026, 0, 1)
 const hostile = '<img src=x onerror="window.hacked=1">'

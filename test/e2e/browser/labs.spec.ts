@@ -1,6 +1,6 @@
 import { expect } from '@playwright/test'
-import { forgetSettings, test } from '../shared-serve.ts'
-import { openWorkbench } from '../workbench.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
+import { openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test('predicts, runs and changes an experiment with the keyboard', async ({ page, serve }) => {
   await forgetSettings(serve)

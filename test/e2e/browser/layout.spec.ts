@@ -1,15 +1,15 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
-import { openQueue } from '../../helpers/queue-scene.ts'
-import { springLetters, writeSamples } from '../../helpers/recorded-dead-letters.ts'
-import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { openShareGroup } from '../../helpers/clients/share-group.ts'
+import { createSpringDeadLetters, writeSamples } from '../../helpers/data/recorded-dead-letters.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
 import { expectAccessibleInBothThemes } from '../accessibility.ts'
-import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
+import { commitOffsets, createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
 import { layoutFaults } from '../layout-faults.ts'
-import { test } from '../shared-serve.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
 import { joinStreamsGroup, streamsGroup } from '../streams-group.ts'
-import { inspector, openWorkbench, recordRows } from '../workbench.ts'
+import { inspector, openWorkbench, recordRows } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 
@@ -69,7 +69,7 @@ async function crowd(serve: ServeProcess): Promise<string> {
     admin,
     [topic, `${topic}-dlt`].map(name => ({ topic: name, numPartitions: 3, replicationFactor: 3 })),
   )
-  await writeSamples(serve.bootstrap, `${topic}-dlt`, springLetters([0, 1, 2].map(offset => ({ topic, offset }))))
+  await writeSamples(serve.bootstrap, `${topic}-dlt`, createSpringDeadLetters([0, 1, 2].map(offset => ({ topic, offset }))))
   const value = (id: number) =>
     JSON.stringify({ id, article: 'Headphones with a very long cable', warehouse: group, total: 1_234.5 })
   await producer.send({ topic, messages: Array.from({ length: 60 }, (_, id) => ({ key: `order-${id}`, value: value(id) })) })
@@ -173,7 +173,7 @@ test('checks the layout and accessibility of the main pages with long names, two
   serve,
 }) => {
   const other = await crowd(serve)
-  await using queue = await openQueue(serve.bootstrap, { group: `${group}.queue`, topic })
+  await using queue = await openShareGroup(serve.bootstrap, { group: `${group}.queue`, topic })
   await queue.worker(group).take(60)
   await joinStreamsGroup(serve.bootstrap)
   await openWorkbench(page, serve.workbench)
@@ -213,7 +213,7 @@ test('checks the sidebar tree, cut names, and two tabs side by side', async ({ p
   await writeSamples(
     serve.bootstrap,
     'prod.eu-west-1.commerce.checkout.audit.events.v2.dlt',
-    springLetters([{ topic, offset: 0 }]),
+    createSpringDeadLetters([{ topic, offset: 0 }]),
   )
   await openWorkbench(page, serve.workbench)
   const opened = 'prod.eu-west-1.commerce.checkout.order-lifecycle.events.v2.dlt'

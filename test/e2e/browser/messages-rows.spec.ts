@@ -11,9 +11,9 @@ import {
   writeBatchHeader,
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchEnd } from '../../../broker-core/kafka/records/batch-iterator.ts'
-import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
+import type { ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
 import {
   copiedText,
   inspector as inspectorOf,
@@ -23,7 +23,7 @@ import {
   queryInput,
   recordRows,
   workbench,
-} from '../workbench.ts'
+} from '../../helpers/app/browser-workbench.ts'
 
 const firstMs = Date.UTC(2026, 5, 1, 12)
 const hostile = '<b onclick="window.hacked=1">bold</b>'

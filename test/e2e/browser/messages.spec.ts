@@ -1,8 +1,8 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
-import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics, deleteTopic, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
+import type { ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTopics, deleteTopic, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
 import {
   copiedText,
   inspector,
@@ -14,7 +14,7 @@ import {
   recordRows,
   searchProgress,
   workbench,
-} from '../workbench.ts'
+} from '../../helpers/app/browser-workbench.ts'
 
 const topic = 'long-orders'
 const count = 6_000

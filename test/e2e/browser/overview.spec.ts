@@ -1,7 +1,7 @@
 import { expect, type Locator, type Page, test } from '@playwright/test'
-import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
-import { createTestKafka } from '../kafka-client.ts'
-import { longBrokerTimeouts } from '../shared-serve.ts'
+import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { longBrokerTimeouts } from '../../helpers/app/shared-serve.ts'
 import {
   brokerRows,
   copiedText,
@@ -11,7 +11,7 @@ import {
   showPage,
   typeToFind,
   workbench,
-} from '../workbench.ts'
+} from '../../helpers/app/browser-workbench.ts'
 
 let serve: ServeProcess
 test.beforeAll(async () => {

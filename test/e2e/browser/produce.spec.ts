@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
 import type { Page } from '@playwright/test'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
 import {
   inspector,
   messagesTable,
@@ -16,7 +16,7 @@ import {
   recordRows,
   showPage,
   workbench,
-} from '../workbench.ts'
+} from '../../helpers/app/browser-workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 let page: Page

@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect } from '@playwright/test'
-import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { goTo, openWorkbench } from '../workbench.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { goTo, openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 

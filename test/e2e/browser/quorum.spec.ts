@@ -1,7 +1,7 @@
 import { expect, test } from '@playwright/test'
-import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { brokerRows, openWorkbench, workbench } from '../workbench.ts'
+import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { brokerRows, openWorkbench, workbench } from '../../helpers/app/browser-workbench.ts'
 
 let serve: ServeProcess
 test.beforeAll(async () => {

@@ -1,9 +1,9 @@
 import { expect } from '@playwright/test'
-import { clusterIds, replaceableCluster } from '../../helpers/replaceable-cluster.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { openWorkbench } from '../workbench.ts'
+import { clusterIds, replaceableCluster } from '../../helpers/clusters/replaceable-cluster.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test('stops at a replaced cluster, and moves pages and proxy to it after one confirmation', async ({ page, serve }) => {
   const remote = await replaceableCluster()

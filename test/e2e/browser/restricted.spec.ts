@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect } from '@playwright/test'
-import { startRestrictedService } from '../../helpers/restricted-services.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
-import { openWorkbench } from '../workbench.ts'
+import { startRestrictedService } from '../../helpers/clusters/restricted-services.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
+import { openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 /** The pages of a connection, and what each shows when it has loaded. */
 const pages = {

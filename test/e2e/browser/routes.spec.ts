@@ -1,7 +1,7 @@
 import { expect } from '@playwright/test'
-import { startProxiedBroker } from '../../helpers/proxied-broker.ts'
-import { test } from '../shared-serve.ts'
-import { openWorkbench } from '../workbench.ts'
+import { startProxiedBroker } from '../../helpers/clusters/proxied-broker.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test('offers address mappings for a cluster behind Docker, and opens its topics with one click', async ({ page, serve }) => {
   const broker = await startProxiedBroker({

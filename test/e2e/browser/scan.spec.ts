@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
 import type { Locator, Page } from '@playwright/test'
-import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import type { ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
 import { hurriedFilters, slowFilter } from '../slow-filter.ts'
 import {
   copiedText,
@@ -17,7 +17,7 @@ import {
   searchField,
   searchProgress,
   workbench,
-} from '../workbench.ts'
+} from '../../helpers/app/browser-workbench.ts'
 
 const orderCount = 1_200
 const manyCount = 20_000

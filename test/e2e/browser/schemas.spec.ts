@@ -1,8 +1,8 @@
 import { expect, type Page } from '@playwright/test'
-import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { test } from '../shared-serve.ts'
-import { messagesTable, openWorkbench, queryInput, showPage } from '../workbench.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { messagesTable, openWorkbench, queryInput, showPage } from '../../helpers/app/browser-workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 

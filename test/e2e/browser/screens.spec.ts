@@ -1,12 +1,12 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import type { Consumer } from 'kafkajs'
-import { openQueue } from '../../helpers/queue-scene.ts'
-import { springLetters, writeSamples } from '../../helpers/recorded-dead-letters.ts'
-import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { brokerRows, inspector, openWorkbench, recordRows, typeToFind, showStorage } from '../workbench.ts'
+import { openShareGroup } from '../../helpers/clients/share-group.ts'
+import { createSpringDeadLetters, writeSamples } from '../../helpers/data/recorded-dead-letters.ts'
+import type { ServeProcess } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { brokerRows, inspector, openWorkbench, recordRows, typeToFind, showStorage } from '../../helpers/app/browser-workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -61,7 +61,7 @@ async function fill(): Promise<void> {
   await writeSamples(
     server.bootstrap,
     'hostile-letters',
-    springLetters(hostile.map((cause, offset) => ({ topic, offset, cause: `a.Failure: ${cause.slice(0, -1)}` }))),
+    createSpringDeadLetters(hostile.map((cause, offset) => ({ topic, offset, cause: `a.Failure: ${cause.slice(0, -1)}` }))),
   )
   for (const groupId of [link, reordered, 'keys-only'])
     await commitOffsets(kafka, groupId, groupId === 'keys-only' ? plain : topic, [{ partition: 0, offset: '1' }])
@@ -198,7 +198,7 @@ test('shows hostile names as text on every other screen', async () => {
 
 test('shows hostile names as text on the page of a share group', async () => {
   await page.setViewportSize(narrow)
-  await using queue = await openQueue(server.bootstrap, { group: `queue ${markup}`, topic })
+  await using queue = await openShareGroup(server.bootstrap, { group: `queue ${markup}`, topic })
   await queue.worker(markup).take(1)
   await open('local', 'group', `queue ${markup}`)
   await expect(panel().locator('[data-column="key"]').getByText(markup).first()).toBeVisible()

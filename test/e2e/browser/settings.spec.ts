@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, type Page, test } from '@playwright/test'
 import { deferred } from '../../../src-main/base/scheduling/async.ts'
-import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { messagesInCorner, openWorkbench } from '../workbench.ts'
+import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { messagesInCorner, openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 

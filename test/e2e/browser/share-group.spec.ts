@@ -1,10 +1,10 @@
 import { expect, type Page } from '@playwright/test'
 import { Producer } from '../../../broker-core/client/node/index.ts'
-import { openQueue } from '../../helpers/queue-scene.ts'
-import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, openWorkbench } from '../workbench.ts'
+import { openShareGroup } from '../../helpers/clients/share-group.ts'
+import type { ServeProcess } from '../../helpers/app/serve-process.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
+import { inspector, openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 const panel = (page: Page) => page.getByRole('tabpanel').filter({ visible: true }).first()
 const count = (page: Page, name: string) => panel(page).getByRole('group', { name })
@@ -29,7 +29,7 @@ async function openGroup(page: Page, serve: ServeProcess, group: string): Promis
 
 test('names the record that keeps coming back, and opens it by keyboard', async ({ page, serve }) => {
   await fill(serve, 'labels-to-print', 1, 10)
-  await using queue = await openQueue(serve.bootstrap, { group: 'printers', topic: 'labels-to-print' })
+  await using queue = await openShareGroup(serve.bootstrap, { group: 'printers', topic: 'labels-to-print' })
   const worker = queue.worker('printer-1')
   for (const record of await worker.take(10))
     if (record.offset > 0) record.acknowledge(record.offset === 3 ? 'release' : 'accept')
@@ -52,7 +52,7 @@ test('names the record that keeps coming back, and opens it by keyboard', async 
 
 test('changes a config, and resets the start offset once the members have left', async ({ page, serve }) => {
   await fill(serve, 'letters', 1, 10)
-  await using queue = await openQueue(serve.bootstrap, { group: 'stampers', topic: 'letters' })
+  await using queue = await openShareGroup(serve.bootstrap, { group: 'stampers', topic: 'letters' })
   for (const record of await queue.worker('stamper').take(10)) record.acknowledge('accept')
   await queue.close()
   await openGroup(page, serve, 'stampers')
@@ -77,7 +77,7 @@ test('changes a config, and resets the start offset once the members have left',
 
 test('reads only the keys in view of 4,000 records in 100 partitions', async ({ page, serve }) => {
   await fill(serve, 'crates', 100, 4_000)
-  await using queue = await openQueue(serve.bootstrap, { group: 'packers', topic: 'crates' })
+  await using queue = await openShareGroup(serve.bootstrap, { group: 'packers', topic: 'crates' })
   await queue.worker('packer').take(4_000)
   let keysRead = 0
   page.on('websocket', socket =>

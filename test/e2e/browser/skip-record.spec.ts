@@ -1,9 +1,9 @@
 import { expect, type Locator } from '@playwright/test'
 import type { Consumer, Kafka } from 'kafkajs'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTestKafka, createTopics, quickConsumer } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { goTo, inspector, openWorkbench, recordRows } from '../workbench.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTestKafka, createTopics, quickConsumer } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { goTo, inspector, openWorkbench, recordRows } from '../../helpers/app/browser-workbench.ts'
 
 const topic = 'invoices'
 const poison = '<html>502 Bad Gateway</html>'

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { expect, type Page, test } from '@playwright/test'
-import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { commitOffsets, createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
 import { layoutFaults } from '../layout-faults.ts'
-import { longBrokerTimeouts } from '../shared-serve.ts'
-import { goTo, openWorkbench, recordRows, searchProgress, typeToFind, workbench } from '../workbench.ts'
+import { longBrokerTimeouts } from '../../helpers/app/shared-serve.ts'
+import { goTo, openWorkbench, recordRows, searchProgress, typeToFind, workbench } from '../../helpers/app/browser-workbench.ts'
 
 const markup = '<img src=x onerror=alert(1)>'
 const servers: ServeProcess[] = []

@@ -2,12 +2,20 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, type Page } from '@playwright/test'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTestKafka, createTopics } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { forgetSettings, test } from '../../helpers/app/shared-serve.ts'
 import { hurriedFilters, slowFilter } from '../slow-filter.ts'
-import { copiedText, inspector, messagesTable, openWorkbench, recordRows, searchField, workbench } from '../workbench.ts'
+import {
+  copiedText,
+  inspector,
+  messagesTable,
+  openWorkbench,
+  recordRows,
+  searchField,
+  workbench,
+} from '../../helpers/app/browser-workbench.ts'
 
 const topic = 'counted'
 const hostile = '<img src=x onerror=alert(1)>'

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
-import { createTestKafka, createTopics } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { inspector, messagesTable, openWorkbench, searchProgress, showPage } from '../workbench.ts'
+import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { inspector, messagesTable, openWorkbench, searchProgress, showPage } from '../../helpers/app/browser-workbench.ts'
 
 const topics = [
   'commerce.checkout.order-placed.v1',

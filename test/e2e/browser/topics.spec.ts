@@ -1,8 +1,8 @@
 import { expect } from '@playwright/test'
 import type { Locator, Page } from '@playwright/test'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { test } from '../shared-serve.ts'
-import { copiedText, expectNothingCut, openWorkbench, typeToFind, workbench } from '../workbench.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { copiedText, expectNothingCut, openWorkbench, typeToFind, workbench } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 test.describe.configure({ mode: 'serial' })

@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test'
-import { test } from '../shared-serve.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
 import { hostileProcessor, joinStreamsGroup, streamsGroup } from '../streams-group.ts'
-import { openWorkbench } from '../workbench.ts'
+import { openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 const panel = (page: Page) => page.getByRole('tabpanel').filter({ visible: true }).first()
 

@@ -6,11 +6,11 @@ import { expect, type Page, test } from '@playwright/test'
 import * as fc from 'fast-check'
 import type { Producer } from 'kafkajs'
 import type { RecordPage, RecordSession } from '../../../src-main/contract/views/records.ts'
-import { moveDataDirectory } from '../../helpers/platform.ts'
-import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { createTestKafka, createTopics } from '../kafka-client.ts'
-import { longBrokerTimeouts } from '../shared-serve.ts'
+import { moveDataDirectory } from '../../helpers/system/platform.ts'
+import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { longBrokerTimeouts } from '../../helpers/app/shared-serve.ts'
 import {
   anyChoices,
   formatCell,
@@ -22,7 +22,7 @@ import {
   topics,
   toView,
 } from '../view-model.ts'
-import { copiedText, messagesTable, openWorkbench, showPage } from '../workbench.ts'
+import { copiedText, messagesTable, openWorkbench, showPage } from '../../helpers/app/browser-workbench.ts'
 
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1)
 const viewCount = process.env['PROPERTY_CASES'] === 'all' ? 40 : 8

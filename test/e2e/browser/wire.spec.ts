@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect } from '@playwright/test'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { test } from '../shared-serve.ts'
-import { goTo, openWorkbench } from '../workbench.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { goTo, openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test.use({ brokers: 3 })
 

@@ -1,6 +1,13 @@
 import { expect } from '@playwright/test'
-import { test } from '../shared-serve.ts'
-import { chooseInTabMenu, memoryDraft, openTabs, openWorkbench, savedDraft, showPage } from '../workbench.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import {
+  chooseInTabMenu,
+  memoryDraft,
+  openTabs,
+  openWorkbench,
+  savedDraft,
+  showPage,
+} from '../../helpers/app/browser-workbench.ts'
 
 test('arranges tabs, and keeps their work through Back, a reload and a second browser tab', async ({ page, context, serve }) => {
   const tabs = openTabs(page)

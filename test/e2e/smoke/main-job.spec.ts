@@ -1,7 +1,7 @@
 import { expect, type Page, test } from '@playwright/test'
-import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
-import { commitOffsets, createTestKafka, createTopics } from '../kafka-client.ts'
-import { inspector, messagesTable, openWorkbench, workbench } from '../workbench.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
+import { commitOffsets, createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { inspector, messagesTable, openWorkbench, workbench } from '../../helpers/app/browser-workbench.ts'
 
 const topic = 'orders'
 const group = 'billing'

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { _electron as electron, type ElectronApplication, type Page } from '@playwright/test'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 type MainAction<A, R> = (electron: typeof Electron.CrossProcessExports, argument: A) => R
 

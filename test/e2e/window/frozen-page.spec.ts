@@ -2,7 +2,7 @@
 // this one has an app of its own.
 import { availableParallelism } from 'node:os'
 import { expect, test } from '@playwright/test'
-import { brokerRows } from '../workbench.ts'
+import { brokerRows } from '../../helpers/app/browser-workbench.ts'
 import { type Desktop, startDesktop } from './desktop.ts'
 
 /** More than Chromium's thread pool can compile at the same time. */

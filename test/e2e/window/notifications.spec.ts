@@ -1,6 +1,6 @@
 import { expect, test } from '@playwright/test'
-import { createTestKafka } from '../kafka-client.ts'
-import { inspector, openTabs, queryInput, showPage } from '../workbench.ts'
+import { createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { inspector, openTabs, queryInput, showPage } from '../../helpers/app/browser-workbench.ts'
 import { type Desktop, startDesktop } from './desktop.ts'
 
 let desktop: Desktop

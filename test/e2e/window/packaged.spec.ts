@@ -9,10 +9,10 @@ import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses'
 import { type Browser, chromium, expect, test } from '@playwright/test'
 import { tryCommands } from '../../../packaging/try-program.mjs'
 import { versionOf } from '../../../src-main/base/process/installation.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { brokerRows } from '../workbench.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { brokerRows } from '../../helpers/app/browser-workbench.ts'
 
 test.skip(process.platform !== 'linux', 'the unpacked build of other systems is started by the release workflow')
 test.describe.configure({ mode: 'serial' })

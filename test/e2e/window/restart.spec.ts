@@ -4,7 +4,7 @@ import { expect, type Page, test } from '@playwright/test'
 import { isPortUsable } from '../../../src-main/local-cluster/port-choice.ts'
 import { tryReadJson } from '../../../src-main/settings/json-file.ts'
 import { runningFileOf } from '../../../src-main/settings/running-file.ts'
-import { chooseInTabMenu, memoryDraft, openTabs, savedDraft, showPage } from '../workbench.ts'
+import { chooseInTabMenu, memoryDraft, openTabs, savedDraft, showPage } from '../../helpers/app/browser-workbench.ts'
 import { type Desktop, startDesktop } from './desktop.ts'
 
 let desktop: Desktop

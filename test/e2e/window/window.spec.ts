@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type Locator, test } from '@playwright/test'
 import { runningFileOf } from '../../../src-main/settings/running-file.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { sourceFiles } from '../../tidy/source-files.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { sourceFiles } from '../../helpers/project/source-files.ts'
 import { searchManual } from '../search-manual.ts'
-import { brokerRows, positionButton, workbench } from '../workbench.ts'
+import { brokerRows, positionButton, workbench } from '../../helpers/app/browser-workbench.ts'
 import { startDesktop, type Desktop } from './desktop.ts'
 
 let desktop: Desktop

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 import type { Wine } from './wine.ts'
 
 const { username } = userInfo()

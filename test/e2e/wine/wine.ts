@@ -3,7 +3,7 @@ import { closeSync, cpSync, mkdtempSync, openSync, readFileSync, rmSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 
 export interface WindowsProcess {
   /** Resolves with the first line of stdout. */

@@ -4,7 +4,7 @@ import type { ConsumerLabItem } from '../../../src-main/contract/views/lab-consu
 import { consumerLabHandlers } from '../../../src-main/learning/labs/consumer/consumer-lab.ts'
 import { createLabRoom } from '../../../src-main/learning/labs/lab-room.ts'
 import { createPracticeCluster } from '../../../src-main/learning/labs/practice-cluster.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 
 it('another member takes over from a killed one, and what was not committed is counted as repeated', async () => {
   const room = createLabRoom(createPracticeCluster(join(projectFolder, 'out', 'main')))

@@ -3,7 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ExperimentItem, ExperimentView, PictureTile } from '../../../src-main/contract/views/labs.ts'
 import { experiments } from '../../../src-main/learning/labs/experiments/all-experiments.ts'
-import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
+import { openWorkbenchOn } from '../../helpers/app/workbench-in-process.ts'
 
 /** By variant: the prediction that comes true, and a part of what was measured where the choice alone does not tell variants apart. */
 type Expected = readonly [variant: number, choice: string, measured?: string | RegExp]

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { createLabRoom } from '../../../src-main/learning/labs/lab-room.ts'
 import type { Lab } from '../../../src-main/learning/labs/lab-room.ts'
 import { createPracticeCluster } from '../../../src-main/learning/labs/practice-cluster.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 
 it('each run finds empty, running brokers, whatever the one before left, and the end leaves no files', async () => {
   const connection = { renew: vi.fn<() => void>(), remove: vi.fn<() => void>() }

@@ -5,7 +5,7 @@ import { createLabRoom } from '../../../src-main/learning/labs/lab-room.ts'
 import { createPracticeCluster } from '../../../src-main/learning/labs/practice-cluster.ts'
 import type { ProducerLabSettings } from '../../../src-main/learning/labs/producer/load.ts'
 import { producerLabHandlers } from '../../../src-main/learning/labs/producer/producer-lab-handlers.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 
 const settings: ProducerLabSettings = {
   recordsPerSecond: 500,

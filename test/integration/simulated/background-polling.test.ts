@@ -1,6 +1,6 @@
 // Covers: src-main/sampling/polling/ src-main/sampling/connection-monitor.ts src-main/api/workbench-monitoring.ts
 import { expect, it } from 'vitest'
-import { simulateWorkbench } from './simulated-workbench.ts'
+import { simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 it('another cluster is polled while a window shows it, or with background lag history', () =>
   simulateWorkbench({ brokers: 1 }, async ({ workbench: { call, stream, connection, isPolling }, sleep, env }) => {

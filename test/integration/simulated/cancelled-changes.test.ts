@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createTopics, describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { AuditEntry } from '../../../src-main/contract/views/app.ts'
-import { simulateWorkbench } from './simulated-workbench.ts'
+import { simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 it('stops a bulk deletion on request, and reports, audits and can undo exactly what it has deleted', () =>
   simulateWorkbench({ brokers: 1 }, async ({ client, sleep, workbench }) => {

@@ -5,7 +5,7 @@ import { requestConsumers } from '../../../src-main/admin/topics/check-consumers
 import { type ClusterSample, emptySample } from '../../../src-main/sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../src-main/sampling/connection-monitor.ts'
 import { offsetsTopic } from '../../../src-main/sampling/groups/offline-coordinators.ts'
-import { simulate } from './simulated-cluster.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 const properties = { 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' }
 

@@ -7,9 +7,9 @@ import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
 import { tailPartitions } from '../../../broker-core/client/reading/topic-tail.ts'
-import { text, textOf } from '../../helpers/broker-conversation.ts'
-import { readAllRecords, readRecords } from '../../helpers/read-records.ts'
-import { type Simulated, simulate } from './simulated-cluster.ts'
+import { text, textOf } from '../../helpers/clients/broker-requests.ts'
+import { readAllRecords, readRecords } from '../../helpers/clients/read-records.ts'
+import { type Simulated, simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 async function topicLedBy({ client, eventually }: Simulated, nodeId: number, name: string): Promise<string> {
   const others = [1, 2, 3].filter(it => it !== nodeId)

@@ -6,8 +6,8 @@ import { fetchInheritedValues } from '../../../src-main/admin/topics/topic-confi
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { withSend } from '../../../src-main/base/with-send.ts'
 import type { Change } from '../../../src-main/contract/calls/changes.ts'
-import { createTopic, produceTo } from '../../helpers/broker-conversation.ts'
-import { simulateWorkbench } from './simulated-workbench.ts'
+import { createTopic, produceTo } from '../../helpers/clients/broker-requests.ts'
+import { simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 const topic = 'ledger'
 const { signal } = new AbortController()

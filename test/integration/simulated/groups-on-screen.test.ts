@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import type { DiagnosisUpdate } from '../../../src-main/contract/views/findings.ts'
 import type { GroupListPart, LagItem } from '../../../src-main/contract/views/groups.ts'
 import { GroupListBuilder } from '../../../src-renderer/bridge/group-list.ts'
-import { companyCluster } from '../../helpers/large-cluster/company-cluster.ts'
-import { simulateLargeWorkbench } from '../../helpers/large-cluster/simulate-large-cluster.ts'
+import { companyCluster } from '../../helpers/clusters/large-cluster/company-cluster.ts'
+import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 
 const archiver = 'data-lake-archiver'
 const countBytes = (value: unknown): number => JSON.stringify(value).length

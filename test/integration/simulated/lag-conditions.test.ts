@@ -1,8 +1,13 @@
 // Covers: src-main/sampling/groups/
 import { it } from 'vitest'
-import { checkManyGroupsAndBrokerDown, lagClusterProperties, LagTable, ordinaryConditions } from '../../helpers/lag-conditions.ts'
-import type { SimCluster } from '../../simulation/sim-cluster.ts'
-import { simulateWorkbench } from './simulated-workbench.ts'
+import {
+  checkManyGroupsAndBrokerDown,
+  lagClusterProperties,
+  LagTable,
+  ordinaryConditions,
+} from '../../helpers/checks/lag-conditions.ts'
+import type { SimCluster } from '../../helpers/simulation/sim-cluster.ts'
+import { simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 const simulateTable = (play: (table: LagTable, cluster: SimCluster) => Promise<void>) =>
   simulateWorkbench({ properties: lagClusterProperties }, ({ workbench, client, cluster, env, waitFor }) =>

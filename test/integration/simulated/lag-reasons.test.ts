@@ -4,9 +4,9 @@ import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offse
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { fetchTransactionList } from '../../../src-main/admin/transactions/open-transactions.ts'
-import { text } from '../../helpers/broker-conversation.ts'
-import { simulate } from './simulated-cluster.ts'
-import { simulateWorkbench } from './simulated-workbench.ts'
+import { text } from '../../helpers/clients/broker-requests.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
+import { simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 const oneBroker = { brokers: 1, properties: { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' } }
 

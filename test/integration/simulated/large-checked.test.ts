@@ -2,8 +2,11 @@
 import { expect, it } from 'vitest'
 import type { DiagnosisUpdate } from '../../../src-main/contract/views/findings.ts'
 import { GroupListBuilder, type WatchedGroups } from '../../../src-renderer/bridge/group-list.ts'
-import { type GroupSpec, range } from '../../helpers/large-cluster/cluster-model.ts'
-import { type SimulatedLargeCluster, simulateLargeWorkbench } from '../../helpers/large-cluster/simulate-large-cluster.ts'
+import { type GroupSpec, range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import {
+  type SimulatedLargeCluster,
+  simulateLargeWorkbench,
+} from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 
 interface Watched extends SimulatedLargeCluster {
   readonly list: () => WatchedGroups

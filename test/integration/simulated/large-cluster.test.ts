@@ -11,27 +11,27 @@ import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metada
 import { listGroups as listGroupsApi } from '../../../broker-core/kafka/protocol/messages/16-list-groups.ts'
 import {
   batchOf,
-  type Conversation,
-  conversation,
+  type BrokerRequester,
+  createBrokerRequester,
   createTopic,
   describeTopic,
   fetchFrom,
   produceTo,
-} from '../../helpers/broker-conversation.ts'
-import { portsIn } from '../../helpers/caught-up.ts'
-import { startConsuming } from '../../helpers/consuming-program.ts'
-import { range } from '../../helpers/large-cluster/cluster-model.ts'
-import { companyCluster } from '../../helpers/large-cluster/company-cluster.ts'
-import type { Conditions } from '../../helpers/large-cluster/large-cluster.ts'
-import { simulateLargeCluster, simulateLargeWorkbench } from '../../helpers/large-cluster/simulate-large-cluster.ts'
-import { epochMs } from '../../simulation/sim-clock.ts'
-import { simulate } from './simulated-cluster.ts'
+} from '../../helpers/clients/broker-requests.ts'
+import { portsIn } from '../../helpers/waiting/caught-up.ts'
+import { startConsuming } from '../../helpers/clients/consuming-program.ts'
+import { range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import { companyCluster } from '../../helpers/clusters/large-cluster/company-cluster.ts'
+import type { Conditions } from '../../helpers/clusters/large-cluster/large-cluster.ts'
+import { simulateLargeCluster, simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import { epochMs } from '../../helpers/simulation/sim-clock.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 const orders = { topic: 'orders', partition: 0 }
 const configs = { 'retention.ms': '86400000' }
 
 /** Reads everything but the ids and addresses, which differ between clusters. */
-async function observe(client: KafkaClient, talk: Conversation, port: number) {
+async function observe(client: KafkaClient, talk: BrokerRequester, port: number) {
   const topic = await describeTopic(talk, port, 'orders')
   if (topic === undefined) return expect.unreachable('orders exists')
   const times = ['earliest', 'latest', { timestampMs: epochMs + 7 }, { timestampMs: epochMs + 100 }] as const
@@ -86,7 +86,7 @@ it('the fake brokers respond as a real broker in the same state does', async () 
   ]
   await simulateLargeCluster({ brokers: 1, topics: [topic], groups }, async ({ cluster, client, env, sleep }) => {
     await sleep(1_000)
-    expect(await observe(client, conversation(env), portsIn(cluster.bootstrap)[0] ?? 0)).toEqual(expected)
+    expect(await observe(client, createBrokerRequester(env), portsIn(cluster.bootstrap)[0] ?? 0)).toEqual(expected)
   })
 })
 
@@ -112,7 +112,7 @@ describe('conditions', () => {
 
   it('connections share the link, and a small response overtakes large ones', () =>
     simulateLargeCluster({ ...spec, link: { roundTripMs: 50, megabitsPerSecond: 1 } }, async ({ cluster, env }) => {
-      const talk = conversation(env)
+      const talk = createBrokerRequester(env)
       const [first = 0, second = 0, third = 0] = portsIn(cluster.bootstrap)
       await Promise.all([first, second, third].map(port => talk.connection(port)))
       const startMs = env.clock.monotonicMs()
@@ -134,7 +134,7 @@ describe('conditions', () => {
     ['a quota delays the next response', { throttleMs: 400 }, 400, 400],
   ])('%s', ([, conditions, durationMs, throttleTimeMs]) =>
     simulateLargeCluster({ ...spec, ...conditions }, async ({ cluster, env }) => {
-      const connection = await conversation(env).connection(portsIn(cluster.bootstrap)[0] ?? 0)
+      const connection = await createBrokerRequester(env).connection(portsIn(cluster.bootstrap)[0] ?? 0)
       const startMs = env.clock.monotonicMs()
       await connection.call(listGroupsApi, 5, listGroupsApi.request.zero)
       expect(await connection.call(listGroupsApi, 5, listGroupsApi.request.zero)).toMatchObject({ throttleTimeMs })

@@ -5,14 +5,14 @@ import { createDenialCache } from '../../../src-main/sampling/polling/denial-cac
 import { createKafkaProbe } from '../../../src-main/sampling/polling/kafka-probe.ts'
 import { PollingBudget } from '../../../src-main/sampling/polling/polling-budget.ts'
 import { createPollingClient } from '../../../src-main/sampling/polling/polling-client.ts'
-import { type GroupSpec, range, type TopicSpec } from '../../helpers/large-cluster/cluster-model.ts'
-import { companyCluster } from '../../helpers/large-cluster/company-cluster.ts'
-import type { LargeCluster, LargeClusterOptions } from '../../helpers/large-cluster/large-cluster.ts'
+import { type GroupSpec, range, type TopicSpec } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import { companyCluster } from '../../helpers/clusters/large-cluster/company-cluster.ts'
+import type { LargeCluster, LargeClusterOptions } from '../../helpers/clusters/large-cluster/large-cluster.ts'
 import {
   type SimulatedLargeCluster,
   simulateLargeCluster,
   simulateLargeWorkbench,
-} from '../../helpers/large-cluster/simulate-large-cluster.ts'
+} from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 
 const link = { roundTripMs: 50, megabitsPerSecond: 10 }
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import type { ConsumerRow, TopicListPart, TopicSummary } from '../../../src-main/contract/views/topics.ts'
-import { range } from '../../helpers/large-cluster/cluster-model.ts'
-import type { LargeCluster } from '../../helpers/large-cluster/large-cluster.ts'
-import { simulateLargeWorkbench } from '../../helpers/large-cluster/simulate-large-cluster.ts'
-import type { WorkbenchInProcess } from '../../helpers/workbench-in-process.ts'
+import { range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import type { LargeCluster } from '../../helpers/clusters/large-cluster/large-cluster.ts'
+import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 
 const nameTopic = (index: number): string => `topic-${String(index).padStart(3, '0')}`
 /** Just large enough for the budget to apply. Every partition has 900 records. */

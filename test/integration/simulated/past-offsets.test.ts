@@ -6,10 +6,10 @@ import { EndOffsetLookup } from '../../../src-main/monitoring/past-lag/end-offse
 import { createLogProbe } from '../../../src-main/monitoring/past-lag/log-probe.ts'
 import { rebuildPeriod } from '../../../src-main/monitoring/past-lag/rebuild-period.ts'
 import { createDenialCache } from '../../../src-main/sampling/polling/denial-cache.ts'
-import { createTopic, text } from '../../helpers/broker-conversation.ts'
-import { range } from '../../helpers/large-cluster/cluster-model.ts'
-import { simulateLargeCluster } from '../../helpers/large-cluster/simulate-large-cluster.ts'
-import { simulate } from './simulated-cluster.ts'
+import { createTopic, text } from '../../helpers/clients/broker-requests.ts'
+import { range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import { simulateLargeCluster } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 const { signal } = new AbortController()
 const topic = 'orders'

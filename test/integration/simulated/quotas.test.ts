@@ -5,15 +5,15 @@ import { alterClientQuotas } from '../../../broker-core/kafka/protocol/messages/
 import { describeClientQuotas } from '../../../broker-core/kafka/protocol/messages/48-describe-client-quotas.ts'
 import { createTopics } from '../../../broker-core/kafka/protocol/messages/19-create-topics.ts'
 import {
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
   leaderPort,
   portOf,
   produceTo,
-  type Conversation,
-} from '../../helpers/broker-conversation.ts'
-import { simulate } from './simulated-cluster.ts'
+  type BrokerRequester,
+} from '../../helpers/clients/broker-requests.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 it('QUO-04, QUO-05, QUO-07: a quota that is set at one broker slows its clients at every broker', () =>
   simulate({}, async ({ env, talk, port, eventually, batchOf }) => {
@@ -48,13 +48,13 @@ const testClient = [{ entityType: 'client-id', entityName: 'test' }]
 it('QUO-06: a client that exceeds its rate of mutations is refused, with the time to wait', () =>
   simulate({ brokers: 1 }, async ({ env, talk, port }) => {
     await quota(talk, port, testClient, 'controller_mutation_rate', 1)
-    const create = (by: Conversation, name: string, numPartitions: number) => {
+    const create = (by: BrokerRequester, name: string, numPartitions: number) => {
       const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }]
       return by.call(port, createTopics, { topics, timeoutMs: 5000, validateOnly: false })
     }
     expect((await create(talk, 'many', 40)).topics[0]?.errorCode).toBe(0)
     // The broker now ignores the first connection for 29 s, but requests over another one are refused too.
-    const other = conversation(env)
+    const other = createBrokerRequester(env)
     const answer = await create(other, 'late', 1)
     expect(answer.topics[0]).toMatchObject({ name: 'late', errorCode: 89 })
     expect(answer.throttleTimeMs).toBeGreaterThan(20_000)
@@ -63,7 +63,7 @@ it('QUO-06: a client that exceeds its rate of mutations is refused, with the tim
 it('QUO-01, QUO-08: connections above the rate limit of an address are closed', () =>
   simulate({ brokers: 1 }, async ({ env, talk, port }) => {
     await quota(talk, port, ip, 'connection_creation_rate', 1)
-    const others = Array.from({ length: 15 }, () => conversation(env))
+    const others = Array.from({ length: 15 }, () => createBrokerRequester(env))
     const opened = await Promise.allSettled(others.map(other => describeTopic(other, port, 'none')))
     const welcome = opened.filter(it => it.status === 'fulfilled').length
     expect(welcome).toBeGreaterThanOrEqual(8)
@@ -77,7 +77,7 @@ it('QUO-08: max.connections.per.ip takes effect while the broker runs', () =>
     const change = { resources: [{ resourceType: 4, resourceName: '1', configs }], validateOnly: false }
     expect((await talk.call(port, incrementalAlterConfigs, change)).responses[0]?.errorCode).toBe(0)
     await eventually(async () => {
-      const others = Array.from({ length: 6 }, () => conversation(env))
+      const others = Array.from({ length: 6 }, () => createBrokerRequester(env))
       const opened = await Promise.allSettled(others.map(other => describeTopic(other, port, 't')))
       for (const other of others) other.close()
       const welcome = opened.filter(it => it.status === 'fulfilled').length
@@ -92,7 +92,7 @@ it('QUO-05: a quota on the address that brokers share with clients does not keep
     const hammer = { isOn: true }
     const hammering = (async () => {
       while (hammer.isOn) {
-        const others = Array.from({ length: 5 }, () => conversation(env))
+        const others = Array.from({ length: 5 }, () => createBrokerRequester(env))
         await Promise.allSettled(others.map(other => describeTopic(other, port, 't')))
         for (const other of others) other.close()
       }
@@ -107,7 +107,7 @@ it('QUO-05: a quota on the address that brokers share with clients does not keep
     await hammering
   }))
 
-async function quota(talk: Conversation, port: number, entity: typeof ip | typeof testClient, key: string, value: number) {
+async function quota(talk: BrokerRequester, port: number, entity: typeof ip | typeof testClient, key: string, value: number) {
   const ops = [{ key, value, remove: false }]
   const answer = await talk.call(port, alterClientQuotas, { entries: [{ entity, ops }], validateOnly: false })
   expect(answer.entries[0]?.errorCode).toBe(0)

@@ -3,8 +3,8 @@ import { alterConfigs, describeConfigs } from '../../../broker-core/client/admin
 import { listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
 import type { Change } from '../../../src-main/contract/calls/changes.ts'
 import { getEffectLevel } from '../../../src-main/contract/views/changes.ts'
-import { describeTopic, leaderPort, produceTo } from '../../helpers/broker-conversation.ts'
-import { type SimulatedWorkbench, simulateWorkbench } from './simulated-workbench.ts'
+import { describeTopic, leaderPort, produceTo } from '../../helpers/clients/broker-requests.ts'
+import { type SimulatedWorkbench, simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 const topic = 'orders'
 const rate = 'follower.replication.throttled.rate'

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest'
 import { incrementalAlterConfigs } from '../../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
 import { alterPartitionReassignments } from '../../../broker-core/kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import { listPartitionReassignments } from '../../../broker-core/kafka/protocol/messages/46-list-partition-reassignments.ts'
-import { createTopic, describeTopic, leaderPort, produceTo } from '../../helpers/broker-conversation.ts'
-import { type Simulated, simulate } from './simulated-cluster.ts'
+import { createTopic, describeTopic, leaderPort, produceTo } from '../../helpers/clients/broker-requests.ts'
+import { type Simulated, simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 async function configure(
   { talk, port }: Simulated,

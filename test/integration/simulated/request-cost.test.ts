@@ -12,8 +12,8 @@ import { readCommits } from '../../../src-main/monitoring/record-history/read-co
 import { traceTopics } from '../../../src-main/records/trace/trace-topics.ts'
 import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import { createKafkaProbe } from '../../../src-main/sampling/polling/kafka-probe.ts'
-import { type GroupSpec, range } from '../../helpers/large-cluster/cluster-model.ts'
-import { simulateLargeCluster, simulateLargeWorkbench } from '../../helpers/large-cluster/simulate-large-cluster.ts'
+import { type GroupSpec, range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import { simulateLargeCluster, simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 
 const { signal } = new AbortController()
 const listTopics = (count: number, partitions = 2) => range(count).map(index => ({ name: `events-${index}`, partitions }))

@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest'
 import { remoteStore } from '../../../broker-core/broker/coordinator/share-state/remote-store.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
-import { createTopic, fetchFrom, servedTopic } from '../../helpers/broker-conversation.ts'
-import { portsIn } from '../../helpers/caught-up.ts'
-import { simulate } from './simulated-cluster.ts'
+import { createTopic, fetchFrom, servedTopic } from '../../helpers/clients/broker-requests.ts'
+import { portsIn } from '../../helpers/waiting/caught-up.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 const properties = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.prune.interval.ms': '100' }
 

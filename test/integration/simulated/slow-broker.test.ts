@@ -6,8 +6,8 @@ import { createContext } from '../../../src-main/base/calls/handlers.ts'
 import { contract } from '../../../src-main/contract/contract.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import { createRecordSessions } from '../../../src-main/records/messages/record-sessions.ts'
-import { range } from '../../helpers/large-cluster/cluster-model.ts'
-import { type SimulatedLargeCluster, simulateLargeCluster } from '../../helpers/large-cluster/simulate-large-cluster.ts'
+import { range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import { type SimulatedLargeCluster, simulateLargeCluster } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 
 const slowBroker = { id: 1, delayMs: 2_000 }
 /** Together, they take longer than the request timeout. */

@@ -8,8 +8,8 @@ import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { prepareDeleteTopics } from '../../../src-main/admin/changes/topic-changes.ts'
 import type { Change } from '../../../src-main/contract/calls/changes.ts'
 import type { ChangePlan } from '../../../src-main/contract/views/changes.ts'
-import { text } from '../../helpers/broker-conversation.ts'
-import { type SimulatedWorkbench, simulateWorkbench } from './simulated-workbench.ts'
+import { text } from '../../helpers/clients/broker-requests.ts'
+import { type SimulatedWorkbench, simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 const oneBroker = { brokers: 1, properties: { 'offsets.topic.num.partitions': '1' } }
 const orders = 'orders'

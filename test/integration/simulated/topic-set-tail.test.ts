@@ -10,9 +10,9 @@ import type { SetTailItem } from '../../../src-main/contract/views/search.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import { tailTopicSet } from '../../../src-main/records/topic-set/tail-topic-set.ts'
 import { createResumableSetTail } from '../../../src-main/shared/resumable-tail.ts'
-import { text } from '../../helpers/broker-conversation.ts'
-import { simulateLargeCluster } from '../../helpers/large-cluster/simulate-large-cluster.ts'
-import { type Simulated, simulate } from './simulated-cluster.ts'
+import { text } from '../../helpers/clients/broker-requests.ts'
+import { simulateLargeCluster } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import { type Simulated, simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 type Input = Partial<InputOf<'topicSet.tail'>>
 

@@ -5,8 +5,8 @@ import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { type ApplyContext, createReport } from '../../../src-main/app/contents/contents-target.ts'
 import { updateTopics } from '../../../src-main/app/contents/update-topics.ts'
 import { withSend } from '../../../src-main/base/with-send.ts'
-import { text } from '../../helpers/broker-conversation.ts'
-import { simulate } from './simulated-cluster.ts'
+import { text } from '../../helpers/clients/broker-requests.ts'
+import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
 it('skips a config whose loss is unknown, but sets a size limit for future records', () =>
   simulate({ brokers: 1 }, async ({ client }) => {

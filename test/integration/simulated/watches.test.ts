@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import type { WatchCondition } from '../../../src-main/contract/calls/watches.ts'
 import type { WatchState } from '../../../src-main/contract/views/watches.ts'
-import type { ClusterSpec } from '../../helpers/large-cluster/cluster-model.ts'
-import { simulateLargeWorkbench } from '../../helpers/large-cluster/simulate-large-cluster.ts'
+import type { ClusterSpec } from '../../helpers/clusters/large-cluster/cluster-model.ts'
+import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 
 const spec: ClusterSpec = {
   brokers: 1,

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
-import { caughtUp, portsIn } from '../../helpers/caught-up.ts'
-import { startConsuming } from '../../helpers/consuming-program.ts'
-import { type SimulatedWorkbench, simulateWorkbench } from './simulated-workbench.ts'
+import { caughtUp, portsIn } from '../../helpers/waiting/caught-up.ts'
+import { startConsuming } from '../../helpers/clients/consuming-program.ts'
+import { type SimulatedWorkbench, simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
 
 const topic = 'watched'
 

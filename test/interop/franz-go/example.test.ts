@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/serve-process.ts'
-import { examplesIn } from '../../package/documentation.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
+import { examplesIn } from '../../helpers/project/documentation.ts'
 
 const example = join(import.meta.dirname, 'example')
 

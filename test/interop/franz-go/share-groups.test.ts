@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { testShareWorkers } from '../../helpers/share-workers.ts'
+import { testShareWorkers } from '../../helpers/checks/share-workers.ts'
 import { findFranzGo } from '../../setup/requirements.mjs'
 
 const { path, reason } = findFranzGo(() => undefined)

@@ -1,4 +1,4 @@
-// A member of a share group on franz-go. See test/helpers/share-workers.ts.
+// A member of a share group on franz-go. See test/helpers/checks/share-workers.ts.
 package main
 
 import (

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import kafkajs from 'kafkajs'
 import { projectFolder } from '../../../src-main/setup/steps.mjs'
-import { compileJava, hasProgram, runTool, startTool } from './kafka-jars.mjs'
+import { compileJava, hasProgram, runTool, startTool } from '../../helpers/clients/kafka-jars.mjs'
 import { playStreams } from './streams.mjs'
 
 const protocols = ['classic', 'consumer']
@@ -272,7 +272,7 @@ async function hangingTransaction(bootstrap) {
 }
 
 async function hangingWriter() {
-  const { buildTool } = await import('../../bench/build-tool.mjs')
+  const { buildTool } = await import('../../helpers/project/build-tool.mjs')
   const folder = mkdtempSync(join(projectFolder, 'node_modules', '.brokerbench-java-'))
   const file = await buildTool('test/interop/java/hanging-writer.ts', folder, 'hanging-writer.mjs')
   return { ...(await import(pathToFileURL(file).href)), remove: () => rmSync(folder, { recursive: true, force: true }) }

@@ -8,22 +8,22 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
 import {
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   leaderPort,
   produceTo,
   text,
   textOf,
-} from '../../helpers/broker-conversation.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { shareWorker } from '../../helpers/share-worker.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+} from '../../helpers/clients/broker-requests.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { shareWorker } from '../../helpers/clients/share-worker.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`dead-letters: ${missing}\n`)
@@ -61,7 +61,7 @@ const settingsOf = (values: Readonly<Record<string, string>>) =>
 
 /** In each case a group rejects two records of partition 3, and releases a third until its limit. */
 async function play(port: number, replicationFactor: number) {
-  const [talk, bootstrap] = [conversation(), `127.0.0.1:${port}`]
+  const [talk, bootstrap] = [createBrokerRequester(), `127.0.0.1:${port}`]
   const client = createClient({ bootstrap, clientId: 'test' }, env)
   onTestFinished(() => talk.close())
   onTestFinished(() => client.close())

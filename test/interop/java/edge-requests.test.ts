@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { edgeProperties, recordedResponses, sendEdgeRequests } from '../../helpers/edge-requests.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { edgeProperties, recordedResponses, sendEdgeRequests } from '../../helpers/checks/edge-requests.ts'
 
 /** RECORD_EDGE_REQUESTS=1 records the responses again. */
 const isRecording = process.env['RECORD_EDGE_REQUESTS'] !== undefined

@@ -7,13 +7,13 @@ import { brokerConfig } from '../../../broker-core/broker/config/broker-config.t
 import { nodeProperties } from '../../../src-main/local-cluster/cluster-shape.ts'
 import { savedSnapshots } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
 import { Admin, Consumer, Producer, propertiesFromFile, ShareConsumer } from '../../../src-main/library/client/index.ts'
-import { runBuilt, scratchFolder, servicesIn } from '../../helpers/exported-cluster.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { recordingFolder } from '../../helpers/recorded-directories.ts'
-import { startServe } from '../../helpers/serve-process.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { runBuilt, scratchFolder, servicesIn } from '../../helpers/clusters/exported-cluster.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { recordingFolder } from '../../helpers/data/recorded-directories.ts'
+import { startServe } from '../../helpers/app/serve-process.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 import { composeUp } from './fake-compose.ts'
-import { kafkaToolsMissing, runTool } from './kafka-jars.mjs'
+import { kafkaToolsMissing, runTool } from '../../helpers/clients/kafka-jars.mjs'
 
 const missing = kafkaToolsMissing()
 if (missing !== undefined) process.stdout.write(`export-for-kafka: ${missing}; no export is started\n`)

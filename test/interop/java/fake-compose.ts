@@ -4,9 +4,9 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
-import { type ComposeService, scratchFolder, servicesIn } from '../../helpers/exported-cluster.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { jarFolder } from './kafka-jars.mjs'
+import { type ComposeService, scratchFolder, servicesIn } from '../../helpers/clusters/exported-cluster.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { jarFolder } from '../../helpers/clients/kafka-jars.mjs'
 
 /**
  * Does what the compose file of an export says, without containers. Each service gets a loopback address of its own, under its name in
@@ -21,7 +21,7 @@ export async function composeUp(folder: string): Promise<() => string> {
   writeFileSync(hosts, services.map(({ address, service }) => `${address} ${service.hostname}\n`).join(''))
   const nodes = services.map(({ address, service }) => {
     const [, published = '', own = ''] = service.ports[0]?.split(':') ?? []
-    const forwarder = join(projectFolder, 'test', 'helpers', 'image', 'forward-ports.mjs')
+    const forwarder = join(projectFolder, 'test', 'helpers', 'clusters', 'image', 'forward-ports.mjs')
     return {
       kafka: startKafka(folder, service, hosts),
       forwarder: run(process.execPath, [forwarder, `${address}:${published}:${own}`]),

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { openWorkbenchOn, type WorkbenchInProcess } from '../../helpers/workbench-in-process.ts'
-import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../../helpers/workbench-walk.ts'
+import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { openWorkbenchOn, type WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
+import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../../helpers/app/workbench-walk.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) console.log(`foreign-cluster: not run, ${missing}`)

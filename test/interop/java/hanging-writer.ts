@@ -1,8 +1,8 @@
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { eventually } from '../../helpers/broker-conversation.ts'
-import { endsOf, forgetfulProducer, openTransaction, writeUnannounced } from '../../helpers/unannounced-writes.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { endsOf, createUnannouncedProducer, openTransaction, writeUnannounced } from '../../helpers/clients/unannounced-writes.ts'
 
 export interface LeftHanging {
   readonly producerId: number
@@ -17,7 +17,7 @@ export interface LeftHanging {
  */
 export async function leaveHanging(bootstrap: string, at: TopicPartition): Promise<LeftHanging> {
   const client = await connectCluster({ bootstrap, clientId: 'hanging' }, nodeEnv({ logger: { write: () => {} } }))
-  const producer = await forgetfulProducer(client, 'forgetful')
+  const producer = await createUnannouncedProducer(client, 'forgetful')
   await eventually(
     async () => ((await writeUnannounced(client, at, producer, 'hangs')) === 'NONE' ? true : undefined),
     'verification is off',

@@ -8,10 +8,10 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import type { Cluster, Finding } from '../../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../../helpers/built-library.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
+import { startLibraryCluster } from '../../helpers/clusters/library-cluster.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
 import { pythonPath } from '../librdkafka/python.ts'
-import { compileJava, kafkaToolsMissing } from './kafka-jars.mjs'
+import { compileJava, kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 const durationMs = Number(process.env.HEALTHY_SECONDS ?? 60) * 1_000
 const source = (name: string): string => join(import.meta.dirname, 'healthy', name)
@@ -65,7 +65,7 @@ function watchFindings(cluster: Cluster) {
   const seen = new Map<string, Finding>()
   const state = { during: 'start' }
   async function look(): Promise<void> {
-    const recent = JSON.parse((await runOurs(['doctor', '-b', cluster.bootstrap, '--recent', '--json'])).stdout) as Finding[]
+    const recent = JSON.parse((await runCli(['doctor', '-b', cluster.bootstrap, '--recent', '--json'])).stdout) as Finding[]
     for (const found of [...(await cluster.findings()), ...recent]) {
       const key = JSON.stringify([found.id, found.level, found.clients])
       if (seen.has(key)) continue
@@ -96,7 +96,7 @@ it('finds no problem in well-set clients, through a deployment and a rolling res
   skip(kafkaToolsMissing() !== undefined, kafkaToolsMissing())
   const topics = ['orders', 'invoices'].map(name => ({ name, partitions: 6, configs: { 'min.insync.replicas': 2 } }))
   const starts = programs()
-  const cluster = await clusterOfLibrary({ brokers: 3, topics })
+  const cluster = await startLibraryCluster({ brokers: 3, topics })
   const findings = watchFindings(cluster)
   const applications = starts.map(([group, start]) => application(cluster.bootstrap, group, start))
   const allReadOn = () => Promise.all(applications.map(it => it.readsOn()))
@@ -106,7 +106,7 @@ it('finds no problem in well-set clients, through a deployment and a rolling res
   await findings.during('rolling restart', async () => {
     for (const id of [1, 2, 3]) {
       await cluster.restartBroker(id)
-      const behind = () => runOurs(['topics', '-b', cluster.bootstrap, '--describe', '--under-replicated-partitions'])
+      const behind = () => runCli(['topics', '-b', cluster.bootstrap, '--describe', '--under-replicated-partitions'])
       await expect.poll(behind, patience).toMatchObject({ status: 0, stdout: '' })
       await allReadOn()
     }

@@ -1,9 +1,9 @@
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { comparedSettings, imageFixture } from '../../helpers/image/deployments.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
-import { compileJava, kafkaToolsMissing } from './kafka-jars.mjs'
+import { comparedSettings, imageFixture } from '../../helpers/clusters/image/deployments.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
+import { compileJava, kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 it("the recorded properties of the image are those that Kafka's KafkaDockerWrapper derives", async context => {
   const missing = kafkaToolsMissing()

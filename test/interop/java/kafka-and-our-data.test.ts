@@ -6,10 +6,10 @@ import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../../broker-core/broker/cluster/broker.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { kcat, kcatPath } from '../../helpers/kcat.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
-import { kafkaToolsMissing } from './kafka-jars.mjs'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { kcat, kcatPath } from '../../helpers/clients/kcat.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
+import { kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 /** One data directory, served by our broker, then by Apache Kafka, then by ours again. Each must find what the other wrote. */
 const scripts = join(import.meta.dirname, '../../peers/kafka')

@@ -6,9 +6,9 @@ import { type ConfigResource, describeConfigs } from '../../../broker-core/clien
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined)

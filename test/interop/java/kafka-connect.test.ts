@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { orderLines, playConnectStory } from '../../helpers/connect-story.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { recordingPath, recordingWorker, signIn, type Recording } from '../../helpers/recorded-connect.ts'
-import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
-import { fetchJars, hasProgram } from './kafka-jars.mjs'
+import { orderLines, runConnectOperations } from '../../helpers/checks/connect-operations.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { recordingPath, recordingWorker, signIn, type Recording } from '../../helpers/data/recorded-connect.ts'
+import { openWorkbenchOn } from '../../helpers/app/workbench-in-process.ts'
+import { fetchJars, hasProgram } from '../../helpers/clients/kafka-jars.mjs'
 
 const pom = fileURLToPath(new URL('connect/pom.xml', import.meta.url))
 const authPackage = 'org.apache.kafka.connect.rest.basic.auth.extension'
@@ -68,7 +68,7 @@ it.skipIf(missing !== undefined)('manages connectors on a worker of Apache Kafka
   const workbench = openWorkbenchOn(bootstrap)
   onTestFinished(() => workbench.close())
 
-  await playConnectStory({ workbench, worker, patienceMs: 60_000 })
+  await runConnectOperations({ workbench, worker, patienceMs: 60_000 })
 
   // The sink went on exactly where its offset was put.
   expect(readFileSync(join(folder, 'copy.txt'), 'utf8').trim().split('\n').at(-1)).toBe('{id=4}')

@@ -9,10 +9,10 @@ import { encodeTransactionMarker } from '../../../broker-core/kafka/records/cont
 import { encodeBatch, type BatchToWrite } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { openLogDirectory } from '../../../broker-core/broker/storage/directory/log-directory.ts'
 import type { PartitionLog } from '../../../broker-core/broker/storage/partition-log.ts'
-import { openDirectoryCalls } from '../../helpers/directory-calls.ts'
-import { dumpedFiles, dumpWithKafka, valuesIn } from '../../helpers/kafka-dump.ts'
-import { comparableLine, storageAsDumped } from '../../helpers/storage-as-dumped.ts'
-import { kafkaToolsMissing } from './kafka-jars.mjs'
+import { openDirectoryCalls } from '../../helpers/app/directory-calls.ts'
+import { dumpedFiles, dumpWithKafka, valuesIn } from '../../helpers/clients/kafka-dump.ts'
+import { comparableLine, storageAsDumped } from '../../helpers/checks/storage-as-dumped.ts'
+import { kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 /** Apache Kafka's own tool for log files, if the machine has it and a JVM. */
 const tool = join(import.meta.dirname, '../../peers/kafka/tool')

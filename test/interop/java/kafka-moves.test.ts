@@ -4,17 +4,17 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
-  eventually,
   fetchFrom,
   produceTo,
-  type Conversation,
-} from '../../helpers/broker-conversation.ts'
-import { startBrokerProcess, type BrokerProcess } from '../../helpers/broker-process.ts'
-import { freePorts } from '../../helpers/free-ports.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
-import { kafkaToolsMissing } from './kafka-jars.mjs'
+  type BrokerRequester,
+} from '../../helpers/clients/broker-requests.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { startBrokerProcess, type BrokerProcess } from '../../helpers/clusters/broker-process.ts'
+import { freePorts } from '../../helpers/system/free-ports.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
+import { kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 /** Kafka's own tools move a replica of our broker between two log directories (KIP-113). */
 const tools = join(import.meta.dirname, '../../peers/kafka/tool')
@@ -32,7 +32,7 @@ function tool(...args: readonly string[]): { readonly status: number | null; rea
 describe.skipIf(!canRun)("Kafka's tools and our log directories", () => {
   let root: string
   let broker: BrokerProcess
-  let talk: Conversation
+  let talk: BrokerRequester
   let port: number
   beforeAll(async () => {
     root = newDataFolder()
@@ -48,7 +48,7 @@ describe.skipIf(!canRun)("Kafka's tools and our log directories", () => {
       'offsets.topic.replication.factor': '1',
     })
     await broker.ready
-    talk = conversation()
+    talk = createBrokerRequester()
   })
   afterAll(async () => {
     talk.close()

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { startBrokerProcess, type BrokerProcess } from '../../helpers/broker-process.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { startBrokerProcess, type BrokerProcess } from '../../helpers/clusters/broker-process.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
 
 /**
  * A directory that Kafka's own tool formatted for an earlier release, served by our broker, by Apache Kafka, and by ours again.

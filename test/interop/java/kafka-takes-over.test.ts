@@ -9,19 +9,19 @@ import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { alterPartitionReassignments } from '../../../broker-core/kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import { describeConfigs } from '../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { parseMetaProperties } from '../../../broker-core/broker/storage/directory/meta-properties.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
 import {
   batchOf,
-  conversation,
+  createBrokerRequester,
   createTopic,
   describeTopic,
-  eventually,
   fetchFrom,
   produceTo,
-  type Conversation,
-} from '../../helpers/broker-conversation.ts'
-import { freePortRun, freePorts } from '../../helpers/free-ports.ts'
-import { recordingFolder } from '../../helpers/recorded-directories.ts'
+  type BrokerRequester,
+} from '../../helpers/clients/broker-requests.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { freePortRun, freePorts } from '../../helpers/system/free-ports.ts'
+import { recordingFolder } from '../../helpers/data/recorded-directories.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`kafka-takes-over: ${missing}; our directories are not served by it\n`)
@@ -51,7 +51,7 @@ describe.runIf(missing === undefined)('one data directory, served by both broker
     return broker
   }
 
-  async function retentionOf(talk: Conversation, port: number, topic: string): Promise<string | null | undefined> {
+  async function retentionOf(talk: BrokerRequester, port: number, topic: string): Promise<string | null | undefined> {
     const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: ['retention.ms'] }]
     const request = { resources, includeSynonyms: false, includeDocumentation: false }
     return (await talk.call(port, describeConfigs, request)).results[0]?.configs[0]?.value
@@ -61,7 +61,7 @@ describe.runIf(missing === undefined)('one data directory, served by both broker
     timeout: 180_000,
   }, async () => {
     const [port = 0] = await freePorts(1)
-    const talk = conversation()
+    const talk = createBrokerRequester()
     const ours = await startOurs(port)
     for (let n = 0; n < 10; n++) {
       await createTopic(talk, port, {
@@ -125,7 +125,7 @@ describe.runIf(missing === undefined)('a cluster of release 0.1.0, whose first c
     const { clusterId } = parseMetaProperties(readFileSync(join(data, 'meta.properties'), 'utf8'))
     writeFileSync(join(folder, 'cluster-id'), clusterId ?? '')
     const kafka = await startApacheKafka(1, { folder, port })
-    const talk = conversation()
+    const talk = createBrokerRequester()
     try {
       expect(await createTopic(talk, port, { name: 'theirs', partitions: 1, replicationFactor: 1 })).toMatchObject({
         name: 'theirs',

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, it } from 'vitest'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { fetchJars, jarFolder } from './kafka-jars.mjs'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { fetchJars, jarFolder } from '../../helpers/clients/kafka-jars.mjs'
 
 /** The tests that are known to fail, each with a part of its failure or a pattern for it, so that it cannot hide another one. */
 const knownDifferences: Readonly<Record<string, string | RegExp>> = {

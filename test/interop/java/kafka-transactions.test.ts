@@ -1,7 +1,7 @@
 import { it, onTestFinished } from 'vitest'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { compareTransactions } from '../../helpers/compare-transactions.ts'
-import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { compareTransactions } from '../../helpers/checks/compare-transactions.ts'
+import { openWorkbenchOn } from '../../helpers/app/workbench-in-process.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) console.log(`kafka-transactions: not run, ${missing}`)

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { dynamicQuorum, type DynamicQuorum } from '../../helpers/dynamic-quorum.ts'
-import { eventually } from '../../helpers/broker-conversation.ts'
-import { kafkaToolsMissing } from './kafka-jars.mjs'
+import { dynamicQuorum, type DynamicQuorum } from '../../helpers/clusters/dynamic-quorum.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 /** Kafka's own tools change the voters of our quorum (KIP-853). */
 const tools = join(import.meta.dirname, '../../peers/kafka/tool')

@@ -6,16 +6,16 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import {
   expectedReadings,
   failingOrder,
-  letterTopics,
+  deadLetterTopics,
   readingOf,
-  saveRecordedLetters,
-} from '../../helpers/recorded-dead-letters.ts'
-import { topicsOn } from '../../helpers/topics-on.ts'
-import { fetchJars, hasProgram } from './kafka-jars.mjs'
+  saveRecordedDeadLetters,
+} from '../../helpers/data/recorded-dead-letters.ts'
+import { createTopicClient } from '../../helpers/clients/topic-client.ts'
+import { fetchJars, hasProgram } from '../../helpers/clients/kafka-jars.mjs'
 
 const run = promisify(execFile)
 const here = fileURLToPath(new URL('.', import.meta.url))
@@ -73,18 +73,18 @@ it.skipIf(missing !== undefined)('reads the dead letters that Spring, Connect an
   const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join()
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-letters-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  const topics = topicsOn(bootstrap)
-  for (const topic of ['orders', ...letterTopics]) await topics.create(topic, 2)
+  const topics = createTopicClient(bootstrap)
+  for (const topic of ['orders', ...deadLetterTopics]) await topics.create(topic, 2)
   await topics.write('orders', [failingOrder])
 
   await Promise.all([startBilling(folder, bootstrap), startSink(folder, bootstrap)])
 
   const firstLetters = async () =>
-    Object.fromEntries(await Promise.all(letterTopics.map(async topic => [topic, (await topics.read(topic))[0]] as const)))
+    Object.fromEntries(await Promise.all(deadLetterTopics.map(async topic => [topic, (await topics.read(topic))[0]] as const)))
   const silent = async () =>
     Object.entries(await firstLetters()).flatMap(([topic, first]) => (first === undefined ? [topic] : []))
   await expect.poll(silent, { timeout: 240_000, interval: 2_000 }).toEqual([])
   const letters = await firstLetters()
-  if (process.env['RECORD_DEAD_LETTERS'] === '1') saveRecordedLetters(letters)
-  for (const topic of letterTopics) expect(readingOf(letters[topic]), topic).toEqual(expectedReadings[topic])
+  if (process.env['RECORD_DEAD_LETTERS'] === '1') saveRecordedDeadLetters(letters)
+  for (const topic of deadLetterTopics) expect(readingOf(letters[topic]), topic).toEqual(expectedReadings[topic])
 })

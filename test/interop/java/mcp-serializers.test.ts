@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { startAgent } from '../../helpers/mcp-agent.ts'
-import { moveDataDirectory } from '../../helpers/platform.ts'
-import { type RowTopics, startRowTopics } from '../../helpers/serializers/row-topics.ts'
-import { order, rows } from '../../helpers/serializers/table.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { startAgent } from '../../helpers/app/mcp-agent.ts'
+import { moveDataDirectory } from '../../helpers/system/platform.ts'
+import { type RowTopics, startRowTopics } from '../../helpers/checks/serializers/row-topics.ts'
+import { order, rows } from '../../helpers/checks/serializers/table.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 import { type Serdes, startSerdes } from './schema-registry/serdes.ts'
 
 const confluentRows = rows.filter(row => row.library === 'confluent')

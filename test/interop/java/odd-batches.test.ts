@@ -4,11 +4,11 @@ import { listOffsets } from '../../../broker-core/kafka/protocol/messages/02-lis
 import { readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
-import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { conversation, createTopic, fetchFrom, produceTo } from '../../helpers/broker-conversation.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { createOddBatch, listOddCases, topicConfigs } from '../../helpers/odd-batches.ts'
-import { seededRandom } from '../../simulation/sim-random.ts'
+import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { createBrokerRequester, createTopic, fetchFrom, produceTo } from '../../helpers/clients/broker-requests.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { createOddBatch, listOddCases, topicConfigs } from '../../helpers/data/odd-batches.ts'
+import { seededRandom } from '../../helpers/simulation/sim-random.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) console.log(`odd-batches: not run, ${missing}`)
@@ -20,7 +20,7 @@ const normalizedByRecompression = new Set(['base timestamp 0', 'log append time'
 
 /** Returns a function that produces a batch, and reports everything that a client can then learn about it. */
 async function openProbe(port: number, name: string, configs: Readonly<Record<string, string>>) {
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(() => talk.close())
   const topic = await createTopic(talk, port, { name, partitions: 2, replicationFactor: 1, configs })
   const lookUp = async (timestamp: number) => {

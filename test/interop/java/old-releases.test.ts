@@ -3,13 +3,13 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { missingBefore, runCommandTour, runMcpTour, withProxy } from '../../helpers/command-tour.ts'
-import { freePortRun, freePorts } from '../../helpers/free-ports.ts'
-import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../../helpers/serve-process.ts'
-import { connectWorkbench } from '../../helpers/workbench-call.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
-import { jarFolder } from './kafka-jars.mjs'
+import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { missingBefore, runCommandTour, runMcpTour, withProxy } from '../../helpers/app/command-tour.ts'
+import { freePortRun, freePorts } from '../../helpers/system/free-ports.ts'
+import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { jarFolder } from '../../helpers/clients/kafka-jars.mjs'
 
 const unavailable = apacheKafkaMissing()
 if (unavailable !== undefined) process.stdout.write(`old-releases: ${unavailable}; no old release of Kafka is tested\n`)
@@ -68,7 +68,7 @@ async function theirs(line: string, input = ''): Promise<string> {
 
 async function ours(line: string, input = '', address = kafka.bootstrap): Promise<string> {
   const [command = '', ...words] = line.split(' ')
-  const { status, stdout, stderr } = await runOurs([command, '--bootstrap-server', address, ...words], input)
+  const { status, stdout, stderr } = await runCli([command, '--bootstrap-server', address, ...words], input)
   if (status !== 0) throw new Error(stderr)
   return stdout
 }

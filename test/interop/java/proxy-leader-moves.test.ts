@@ -14,14 +14,15 @@ import { electLeaders } from '../../../broker-core/kafka/protocol/messages/43-el
 import { alterPartitionReassignments } from '../../../broker-core/kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import { createFrameSplitter } from '../../../broker-core/kafka/wire/frame-splitter.ts'
 import { tryReadHeader } from '../../../broker-core/traffic/recording/recorded-request.ts'
-import { startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { conversation, createTopic, describeTopic, eventually } from '../../helpers/broker-conversation.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { proxyTo } from '../../helpers/proxy-scene.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { createBrokerRequester, createTopic, describeTopic } from '../../helpers/clients/broker-requests.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { proxyTo } from '../../helpers/clusters/scripted-proxy.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 import { pythonPath } from '../librdkafka/python.ts'
-import { compileJava, kafkaToolsMissing } from './kafka-jars.mjs'
+import { compileJava, kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 const askedMoves = process.env.LEADER_MOVES
 const advertisedHost = '127.0.0.2'
@@ -111,7 +112,7 @@ async function allGoOn(programs: ReadonlyMap<string, readonly string[]>): Promis
 }
 
 async function topicsAt(port: number, names: readonly string[]) {
-  const talk = conversation()
+  const talk = createBrokerRequester()
   onTestFinished(() => talk.close())
   for (const name of names) await eventually(() => createTopic(talk, port, { name, replicationFactor: 2 }), `${name} is created`)
   return async function moveLeaders(): Promise<void> {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import { type ApacheKafka, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { conditions, expectRightViews } from '../../helpers/read-table/table.ts'
+import { type ApacheKafka, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { conditions, expectRightViews } from '../../helpers/checks/read-table/table.ts'
 
 describe('on Apache Kafka, every view of records equals a model, or names exactly what it misses', () => {
   let kafka: ApacheKafka

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, it } from 'vitest'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
-import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { summarizeSamples } from '../../helpers/record-history/check-history.ts'
+import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { summarizeSamples } from '../../helpers/checks/record-history/check-history.ts'
 import {
   createCaseTopics,
   type HistoryCluster,
@@ -9,9 +9,9 @@ import {
   historyProperties,
   playCase,
   startProxy,
-} from '../../helpers/record-history/history-cases.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
-import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
+} from '../../helpers/checks/record-history/history-cases.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
+import { openWorkbenchOn } from '../../helpers/app/workbench-in-process.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) console.log(`record-history: not run, ${missing}`)

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { parseMetaProperties } from '../../../broker-core/broker/storage/directory/meta-properties.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { currentState, observeAt, unpackRecording } from '../../helpers/recorded-directories.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { currentState, observeAt, unpackRecording } from '../../helpers/data/recorded-directories.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`recorded-directories: ${missing}; our recorded directory is not served by it\n`)

@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster } from '../../../src-main/library/test-cluster/index.ts'
-import { clusterOfLibrary } from '../../helpers/built-library.ts'
+import { startLibraryCluster } from '../../helpers/clusters/library-cluster.ts'
 import { pythonPath } from '../librdkafka/python.ts'
-import { compileJava, kafkaToolsMissing } from './kafka-jars.mjs'
+import { compileJava, kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 const resetCount = Number(process.env.RESETS ?? 20)
 const source = (name: string): string => join(import.meta.dirname, 'resets', name)
@@ -42,7 +42,7 @@ async function startAll() {
   writeFileSync(file, 'format: 5\ntopics: [orders]\nseeds:\n  - {topic: orders, records: [{value: seed 1}, {value: seed 2}]}\n')
   const java = compileJava(source('Application.java'), 'Application')
   onTestFinished(java.remove)
-  const cluster = await clusterOfLibrary({ file })
+  const cluster = await startLibraryCluster({ file })
   const apps = [
     startApplication('java', 'java', [...java.javaArguments, cluster.bootstrap]),
     startApplication('librdkafka', pythonPath, [source('application.py'), cluster.bootstrap]),

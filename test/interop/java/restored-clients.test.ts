@@ -4,10 +4,10 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished } from 'vitest'
-import { clusterOfLibrary } from '../../helpers/built-library.ts'
-import { kcat } from '../../helpers/kcat.ts'
+import { startLibraryCluster } from '../../helpers/clusters/library-cluster.ts'
+import { kcat } from '../../helpers/clients/kcat.ts'
 import { pythonPath } from '../librdkafka/python.ts'
-import { compileJava, kafkaToolsMissing } from './kafka-jars.mjs'
+import { compileJava, kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 const source = (name: string): string => join(import.meta.dirname, 'restored', name)
 const patience = { timeout: 90_000, interval: 50 }
@@ -45,7 +45,7 @@ it.for([
   ['kafkajs', 'classic'],
 ] as const)('%s with the %s protocol continues after a restore', async ([library, protocol], { skip }) => {
   skip(library === 'java' && kafkaToolsMissing() !== undefined, kafkaToolsMissing())
-  const cluster = await clusterOfLibrary({ brokers: 3, topics: ['app', 'app-sent', 'app-paid'] })
+  const cluster = await startLibraryCluster({ brokers: 3, topics: ['app', 'app-sent', 'app-paid'] })
   const write = (value: string) => kcat(['-b', cluster.bootstrap, '-P', '-t', 'app'], `${value}\n`)
   const app = start([...commands[library](), cluster.bootstrap, 'app', protocol])
   async function passes(value: string): Promise<void> {

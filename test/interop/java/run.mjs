@@ -3,8 +3,8 @@
 // Without a name it also runs the tests beside this file: tools that move voters and directories, a real broker that takes our place.
 // `--programs-only` leaves those out.
 import { ensureBuild, ensureDependencies } from '../../../src-main/setup/steps.mjs'
-import { startBrokerProcesses } from '../../helpers/broker-processes.mjs'
-import { kafkaToolsMissing } from './kafka-jars.mjs'
+import { startBrokerProcesses } from '../../helpers/clusters/broker-processes.mjs'
+import { kafkaToolsMissing } from '../../helpers/clients/kafka-jars.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
 const chosen = process.argv.slice(2).filter(word => word !== '--programs-only')

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startFakeRegistry } from '../../helpers/serializers/fake-registries.ts'
-import { type RowTopics, startRowTopics } from '../../helpers/serializers/row-topics.ts'
-import { findRecordingFile, libraries, order, readRecording, type Row, rows } from '../../helpers/serializers/table.ts'
-import { exportAndImport, generate, produceNew, resend } from '../../helpers/serializers/writes.ts'
+import { startFakeRegistry } from '../../helpers/checks/serializers/fake-registries.ts'
+import { type RowTopics, startRowTopics } from '../../helpers/checks/serializers/row-topics.ts'
+import { findRecordingFile, libraries, order, readRecording, type Row, rows } from '../../helpers/checks/serializers/table.ts'
+import { exportAndImport, generate, produceNew, resend } from '../../helpers/checks/serializers/writes.ts'
 import { type Serdes, startSerdes } from './schema-registry/serdes.ts'
 
 const generatedCount = 20

@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { openSchemaRegistry } from '../../../src-main/schema-registry/schema-registry.ts'
-import { startCanaryCluster } from '../../helpers/canary-cluster.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { fetchJars, hasProgram } from './kafka-jars.mjs'
+import { startCanaryCluster } from '../../helpers/clusters/canary-cluster.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { fetchJars, hasProgram } from '../../helpers/clients/kafka-jars.mjs'
 import { fetchSpringJars, installPythonClient } from './schema-registry/libraries.ts'
 
 const run = promisify(execFile)

@@ -7,10 +7,10 @@ import { unsignedToken } from '../../../broker-core/broker/security/mechanisms.t
 import { Producer } from '../../../broker-core/client/node/index.ts'
 import type { PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
 import { securedListenerOf } from '../../../src-main/local-cluster/security/secured-listener.ts'
-import { apacheKafkaMissing } from '../../helpers/apache-kafka.ts'
-import { kcat, kcatPath } from '../../helpers/kcat.ts'
-import { type LocalWorkbench, openLocalWorkbench } from '../../helpers/workbench-in-process.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { apacheKafkaMissing } from '../../helpers/clusters/apache-kafka.ts'
+import { kcat, kcatPath } from '../../helpers/clients/kcat.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../../helpers/app/workbench-in-process.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`secured-clients: ${missing}\n`)

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { apacheKafkaMissing } from '../../helpers/apache-kafka.ts'
+import { apacheKafkaMissing } from '../../helpers/clusters/apache-kafka.ts'
 import { type CommandLine, readCommandLines, unescaped } from '../kafka-commands/command-lines.ts'
 import { compared, withoutTraces } from '../kafka-commands/comparable.ts'
-import { type Answer, startKafkaTools } from '../kafka-commands/kafka-tools.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
+import { type Answer, startKafkaTools } from '../../helpers/clients/kafka-tools.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
 import { type SecuredKafka, startSecuredKafka } from '../kafka-commands/secured-kafka.ts'
 
 const missing = apacheKafkaMissing()
@@ -46,7 +46,7 @@ describe.runIf(missing === undefined)("prints the same as Kafka's own tool on a 
     const wanted = withoutTraces(masked(await tools.run(wordsFor(line, theirs), line.input), theirs))
     // Tools that are named by their class run here as `run-class`.
     const program = line.words[0]?.includes('.') === true ? ['run-class'] : []
-    const own = masked(await runOurs([...program, ...wordsFor(line, ours)], line.input), ours)
+    const own = masked(await runCli([...program, ...wordsFor(line, ours)], line.input), ours)
     const [left, right] = compared(own, wanted, line)
     expect(left).toEqual(right)
   })

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { apacheKafkaMissing } from '../../helpers/apache-kafka.ts'
-import { startCluster, type InProcessCluster } from '../../helpers/in-process-cluster.ts'
+import { apacheKafkaMissing } from '../../helpers/clusters/apache-kafka.ts'
+import { startCluster, type InProcessCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import { type CommandLine, readCommandLines } from '../kafka-commands/command-lines.ts'
 import { compared, withoutTraces } from '../kafka-commands/comparable.ts'
-import { type Answer, startKafkaTools } from '../kafka-commands/kafka-tools.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
+import { type Answer, startKafkaTools } from '../../helpers/clients/kafka-tools.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
 import { type SecuredKafka, startSecuredKafka } from '../kafka-commands/secured-kafka.ts'
 
 const missing = apacheKafkaMissing()
@@ -44,7 +44,7 @@ describe.runIf(missing === undefined)("Kafka's share tools and ours print on our
     const wanted = tidy(withExactStartOffset(await tools.run(kafka.argumentsOf(line.words), line.input)))
     const answers = await Promise.all([
       tools.run(wordsFor(line, forTheirs), line.input),
-      runOurs(wordsFor(line, forOurs), line.input),
+      runCli(wordsFor(line, forOurs), line.input),
     ])
     for (const answer of answers) {
       const [left, right] = compared(tidy(answer), wanted, line)

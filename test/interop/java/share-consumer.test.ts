@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe } from 'vitest'
-import { apacheKafkaMissing } from '../../helpers/apache-kafka.ts'
-import { testShareWorkers } from '../../helpers/share-workers.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { apacheKafkaMissing } from '../../helpers/clusters/apache-kafka.ts'
+import { testShareWorkers } from '../../helpers/checks/share-workers.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`share-consumer: ${missing}; its share consumer is not tried\n`)

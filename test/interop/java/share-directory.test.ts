@@ -7,11 +7,11 @@ import { expect, it, onTestFinished } from 'vitest'
 import { startBroker } from '../../../broker-core/broker/cluster/broker.ts'
 import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
 import { parseMetaProperties } from '../../../broker-core/broker/storage/directory/meta-properties.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { brokerProperties, play } from '../../helpers/share-scenarios/play.ts'
-import { rowOf, stepsOf } from '../../helpers/share-scenarios/table.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { brokerProperties, play } from '../../helpers/checks/share-scenarios/play.ts'
+import { rowOf, stepsOf } from '../../helpers/checks/share-scenarios/table.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`share-directory: ${missing}; no share group moves between it and us\n`)

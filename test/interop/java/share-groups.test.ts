@@ -4,11 +4,11 @@ import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { ShareReader } from '../../../broker-core/client/share/share-reader.ts'
 import { Canceller } from '../../../broker-core/client/canceller.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { text } from '../../helpers/broker-conversation.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { calmly, saidOfGroup, saidOfTopic } from '../../helpers/sentences.ts'
-import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { text } from '../../helpers/clients/broker-requests.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { slowPolling, readGroupVerdict, readTopicVerdict } from '../../helpers/app/verdicts.ts'
+import { openWorkbenchOn } from '../../helpers/app/workbench-in-process.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`share-groups: ${missing}; no share group is looked at\n`)
@@ -37,8 +37,8 @@ it.skipIf(missing !== undefined).each([
   const write = (count: number) =>
     Promise.all(Array.from({ length: count }, () => producer.send({ topic, key: null, value: text('v') })))
   const member = new ShareReader(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
-  const said = () => saidOfGroup(bench, group)
-  await expect.poll(said, calmly).toBe('The share group has no offsets yet. 1 member is connected.')
+  const said = () => readGroupVerdict(bench, group)
+  await expect.poll(said, slowPolling).toBe('The share group has no offsets yet. 1 member is connected.')
 
   const acceptAllBut = (kept: number) => async () => {
     for (const some of await member.poll(200, new Canceller().signal))
@@ -47,20 +47,20 @@ it.skipIf(missing !== undefined).each([
     return said()
   }
   // The group starts at the end of the topic, at a moment that only the broker knows.
-  await expect.poll(() => write(1).then(acceptAllBut(-1)), calmly).toMatch(/^The group is keeping up\./)
-  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^All good\. 1 group consumes it/)
+  await expect.poll(() => write(1).then(acceptAllBut(-1)), slowPolling).toMatch(/^The group is keeping up\./)
+  await expect.poll(() => readTopicVerdict(bench, topic), slowPolling).toMatch(/^All good\. 1 group consumes it/)
   const kept = (await write(50))[7]?.offset ?? 0
   // The records after it are finished, so the lag is less than the distance to the end.
   await expect
-    .poll(acceptAllBut(kept), { ...calmly, timeout: 120_000 })
+    .poll(acceptAllBut(kept), { ...slowPolling, timeout: 120_000 })
     .toMatch(/ has not accepted labels-0 @ \d+ for \d+ s\. The partition has a lag of 1 record\. The brokers do not report/)
   const listed = async () => (await call('groups.list', { connection })).groups
-  await expect.poll(listed, calmly).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
-  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/ has not accepted labels-0 @ \d+ for /)
+  await expect.poll(listed, slowPolling).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
+  await expect.poll(() => readTopicVerdict(bench, topic), slowPolling).toMatch(/ has not accepted labels-0 @ \d+ for /)
 
   await member.close()
   await write(20)
-  await expect.poll(said, calmly).toMatch(/has no consumers.* 21 records are waiting/)
+  await expect.poll(said, slowPolling).toMatch(/has no consumers.* 21 records are waiting/)
   expect(await call('groups.inFlight', { connection, group })).toBeNull()
   const { rows } = await call('groups.planReset', { connection, group, target: { kind: 'earliest' } })
   const moves = rows.map(({ partition, from, to }) => ({ topic, partition, from, to }))
@@ -69,5 +69,5 @@ it.skipIf(missing !== undefined).each([
   ])
   const setting = { name: 'share.delivery.count.limit', value: '3' }
   await call('groups.changeSetting', { connection, group, ...setting })
-  await expect.poll(() => call('groups.settings', { connection, group }), calmly).toContainEqual({ ...setting, isOwn: true })
+  await expect.poll(() => call('groups.settings', { connection, group }), slowPolling).toContainEqual({ ...setting, isOwn: true })
 })

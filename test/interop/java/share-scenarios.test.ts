@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import { apacheKafkaMissing, startApacheKafka, type ApacheKafka } from '../../helpers/apache-kafka.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { brokerProperties, play } from '../../helpers/share-scenarios/play.ts'
-import { readScenarios, rowOf, tableFile, tableWith, type Step } from '../../helpers/share-scenarios/table.ts'
+import { apacheKafkaMissing, startApacheKafka, type ApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { brokerProperties, play } from '../../helpers/checks/share-scenarios/play.ts'
+import { readScenarios, rowOf, tableFile, tableWith, type Step } from '../../helpers/checks/share-scenarios/table.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`share-scenarios: ${missing}; the recorded answers are not checked\n`)

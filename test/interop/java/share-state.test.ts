@@ -9,10 +9,11 @@ import { remoteStore } from '../../../broker-core/broker/coordinator/share-state
 import type { ShareStateChange } from '../../../broker-core/broker/coordinator/share-state/store.ts'
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { conversation, createTopic, eventually } from '../../helpers/broker-conversation.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { createBrokerRequester, createTopic } from '../../helpers/clients/broker-requests.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`share-state: ${missing}\n`)
@@ -21,7 +22,7 @@ const settings = {
   'share.coordinator.state.topic.num.partitions': '3',
   'share.coordinator.snapshot.update.records.per.snapshot': '7',
 }
-const talk = conversation()
+const talk = createBrokerRequester()
 let [folder, port, topicId] = ['', 0, '']
 const store = remoteStore((api, request) => talk.call(port, api, request))
 

@@ -4,9 +4,9 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished } from 'vitest'
-import { apacheKafkaMissing } from '../../helpers/apache-kafka.ts'
-import { playSignIns, recordedAnswers } from '../../helpers/sign-in/play.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { apacheKafkaMissing } from '../../helpers/clusters/apache-kafka.ts'
+import { playSignIns, recordedAnswers } from '../../helpers/checks/authentication/play.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 /** RECORD_SIGN_IN=1 records the responses again, and prints the reason for each failed start of Kafka. */
 const isRecording = process.env['RECORD_SIGN_IN'] !== undefined

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished } from 'vitest'
 import type { DescribedStreamsGroup } from '../../../broker-core/client/admin/streams-group.ts'
-import { startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { startBrokerProcesses } from '../../helpers/broker-processes.mjs'
-import { runOurs } from '../kafka-commands/run-ours.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { startBrokerProcesses } from '../../helpers/clusters/broker-processes.mjs'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 interface Brokers {
   readonly bootstrap: string
@@ -99,7 +99,7 @@ function startClient(javaArguments: readonly string[], bootstrap: string) {
 
 function watchGroup(bootstrap: string) {
   const describeGroup = async (flag: string) =>
-    (await runOurs(`streams-groups --bootstrap-server ${bootstrap} --describe --group paid-orders ${flag}`.split(' '))).stdout
+    (await runCli(`streams-groups --bootstrap-server ${bootstrap} --describe --group paid-orders ${flag}`.split(' '))).stdout
   async function describeTasks(): Promise<string> {
     const { groupState, members = [] } = JSON.parse((await describeGroup('--json')) || '{}') as Partial<DescribedStreamsGroup>
     const counts = members.map(({ assignment }) =>
@@ -126,7 +126,7 @@ it.for([
     onTestFinished(program.remove)
     const { bootstrap, kill, restart } = await startBrokers()
     for (const topic of ['orders', 'payments', 'totals'])
-      await runOurs(`topics --bootstrap-server ${bootstrap} --create --topic ${topic} --partitions 2`.split(' '))
+      await runCli(`topics --bootstrap-server ${bootstrap} --create --topic ${topic} --partitions 2`.split(' '))
     const startInstance = (name: string) => {
       const instance = program.start(bootstrap, join(folder, name))
       onTestFinished(async () => void (await instance.end('SIGKILL')))

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { eventually } from '../../helpers/broker-conversation.ts'
+import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
 import { readCommandLines, unescaped } from '../kafka-commands/command-lines.ts'
 import { compared, withoutTraces } from '../kafka-commands/comparable.ts'
-import { type Answer, startKafkaTools } from '../kafka-commands/kafka-tools.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { type Answer, startKafkaTools } from '../../helpers/clients/kafka-tools.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`streams-groups: ${missing}; no streams group is changed\n`)
@@ -25,7 +25,7 @@ describe.runIf(missing === undefined)("changes a streams group as Kafka's own to
     words.flatMap(word =>
       word === '{server}' ? ['--bootstrap-server', kafka.bootstrap] : word.replace('{dir}', folder).replace('{group}', group),
     )
-  const ours = (line: string, input?: string) => runOurs(wordsFor(line.replace(' ', ' {server} ').split(' ')), input)
+  const ours = (line: string, input?: string) => runCli(wordsFor(line.replace(' ', ' {server} ').split(' ')), input)
   const printed = async (line: string) => (await ours(line)).stdout
   const masked = (answer: Answer): Answer => JSON.parse(JSON.stringify(answer).replaceAll(/count-[ab]/g, 'count-x')) as Answer
 
@@ -57,7 +57,7 @@ describe.runIf(missing === undefined)("changes a streams group as Kafka's own to
       return expect.poll(() => printed('streams-groups --list --state').then(text => text.match(/Empty/g)?.length)).toBe(3)
     }
     const wanted = withoutTraces(masked(await tools.run(wordsFor(line.words, groups.theirs), '')))
-    const [left, right] = compared(masked(await runOurs(wordsFor(line.words))), wanted, line)
+    const [left, right] = compared(masked(await runCli(wordsFor(line.words))), wanted, line)
     // Scripts count on the columns that we have released, so ours lacks the one that Kafka 4.4 has put between them.
     expect(left).toEqual({ ...right, text: right.text?.replace(/ASSIGNOR {8}|sticky {10}/g, '') })
   })

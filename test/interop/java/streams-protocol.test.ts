@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import type { DescribedStreamsGroup } from '../../../broker-core/client/admin/streams-group.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import { withoutTraces } from '../kafka-commands/comparable.ts'
-import { startKafkaTools } from '../kafka-commands/kafka-tools.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { startKafkaTools } from '../../helpers/clients/kafka-tools.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 const properties = {
   'offsets.topic.num.partitions': '1',
@@ -24,7 +24,7 @@ it('STR-04, STR-07, STR-11: two instances of a Kafka Streams application share t
   onTestFinished(() => cluster.close())
   const bootstrap = `127.0.0.1:${cluster.broker(1)?.port}`
   const toWords = (line: string) => line.replace(' ', ` --bootstrap-server ${bootstrap} `).split(' ')
-  const run = async (line: string, input?: string) => (await runOurs(toWords(line), input)).stdout
+  const run = async (line: string, input?: string) => (await runCli(toWords(line), input)).stdout
   const program = compileJava(join(import.meta.dirname, 'streams-groups', 'CountValues.java'), 'CountValues')
   onTestFinished(program.remove)
   const start = (name: string) => {

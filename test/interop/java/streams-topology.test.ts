@@ -10,11 +10,11 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { describeGroups } from '../../../broker-core/kafka/protocol/messages/15-describe-groups.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
-import { smallInternalTopics, startCluster } from '../../helpers/in-process-cluster.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
-import { inferRecorded, listDescribedEdges, listEdges, recordingFile } from '../../helpers/streams-topology.ts'
-import { runOurs } from '../kafka-commands/run-ours.ts'
-import { compileJava } from './kafka-jars.mjs'
+import { smallInternalTopics, startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
+import { inferRecorded, listDescribedEdges, listEdges, recordingFile } from '../../helpers/data/streams-topology.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
 
 const applications = ['single:shop:classic:1', 'threaded:shop:classic:4', 'visits:visits:classic:1', 'modern:shop:streams:1']
 const inputs = ['clicks', 'pages', 'orders', 'customers']
@@ -45,7 +45,7 @@ it('draws no edge that the Topology#describe() of a Kafka Streams application la
   const client = createClient({ bootstrap, clientId: 'brokerbench' }, steadyEnv())
   onTestFinished(() => client.close())
   for (const topic of [...inputs, ...outputs])
-    await runOurs(`topics --bootstrap-server ${bootstrap} --create --topic ${topic} --partitions 2`.split(' '))
+    await runCli(`topics --bootstrap-server ${bootstrap} --create --topic ${topic} --partitions 2`.split(' '))
   const program = compileJava(join(import.meta.dirname, 'streams-groups', 'Shop.java'), 'Shop')
   onTestFinished(program.remove)
   const running = program.start(bootstrap, folder, ...applications)
@@ -72,6 +72,6 @@ it('draws no edge that the Topology#describe() of a Kafka Streams application la
     expect(listDescribedEdges(recording, group)).toEqual(
       expect.arrayContaining(listEdges(inferRecorded(recording, group), group)),
     )
-  const printed = await runOurs(`streams-groups --bootstrap-server ${bootstrap} --describe --group single --topology`.split(' '))
+  const printed = await runCli(`streams-groups --bootstrap-server ${bootstrap} --describe --group single --topology`.split(' '))
   expect(printed.stdout).toContain('Sub-topology: 0\n    Source: clicks\n    Sink: single-by-title-repartition (inferred)\n')
 })

@@ -3,7 +3,7 @@ import {
   transactionStatuses,
 } from '../../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import type { CommandLine } from './command-lines.ts'
-import type { Answer } from './kafka-tools.ts'
+import type { Answer } from '../../helpers/clients/kafka-tools.ts'
 
 interface Compared {
   readonly status: number

@@ -5,13 +5,13 @@ import { deleteGroups, listGroups } from '../../../broker-core/client/admin/grou
 import { listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { type ConsumingProgram, startConsuming } from '../../helpers/consuming-program.ts'
+import { type ConsumingProgram, startConsuming } from '../../helpers/clients/consuming-program.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import { eventually } from '../../helpers/broker-conversation.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { unpackRecording } from '../../helpers/recorded-directories.ts'
+import { eventually } from '../../helpers/waiting/eventually.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { unpackRecording } from '../../helpers/data/recorded-directories.ts'
 import { type CommandLine, unescaped } from './command-lines.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 
 /** A cluster of three brokers, a folder for files, and the actions between commands. */
 export interface Scene {

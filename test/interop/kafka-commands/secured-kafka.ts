@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startApacheKafka } from '../../helpers/apache-kafka.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
+import { startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
 
 export interface SecuredKafka {
   /** Replaces `{server}` and `{as NAME}` by options with the address, and a password. */

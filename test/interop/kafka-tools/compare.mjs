@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ensureBuild, ensureDependencies, projectFolder } from '../../../src-main/setup/steps.mjs'
-import { startKafka, startOurs } from '../../bench/cluster.mjs'
-import { startBrokerProcesses } from '../../helpers/broker-processes.mjs'
+import { startKafka, startOurs } from '../../helpers/benchmarks/cluster.mjs'
+import { startBrokerProcesses } from '../../helpers/clusters/broker-processes.mjs'
 import { calls } from './calls.mjs'
 
 const tool = join(projectFolder, 'test', 'peers', 'kafka', 'tool')

@@ -3,10 +3,10 @@ import { readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { defaultKerberosSettings, type KerberosSettings } from '../../../src-main/contract/views/app.ts'
-import { startKdc, useKerberosDefaults } from '../../helpers/kdc.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { emptyWorkbench, failedStep, hiddenCluster } from '../../helpers/tunnels/hidden-cluster.ts'
-import { scratchFolder } from '../../helpers/tunnels/servers.ts'
+import { startKdc, useKerberosDefaults } from '../../helpers/clusters/kdc.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { emptyWorkbench, failedStep, hiddenCluster } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { scratchFolder } from '../../helpers/clusters/tunnels/servers.ts'
 
 /** Our brokers don't accept Kerberos, so this is as far as a login with a valid ticket gets. */
 const hasTicket = /^sasl: the broker does not take GSSAPI; it offers PLAIN/

@@ -4,12 +4,12 @@ import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { areShared, type GroupMember } from '../../helpers/group-member.ts'
-import { missing, startWriter } from '../../helpers/group-scenario.ts'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/in-process-cluster.ts'
-import { until } from '../../helpers/json-process.ts'
+import { areShared, type GroupMember } from '../../helpers/clients/group-member.ts'
+import { missing, startWriter } from '../../helpers/checks/group-scenario.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { until } from '../../helpers/clients/json-process.ts'
 import { librdkafkaMember } from './python.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 
 const partitionsOf = (topic: string, count: number) => Array.from({ length: count }, (_, partition) => `${topic}-${partition}`)
 

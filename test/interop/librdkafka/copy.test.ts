@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { differencesOf, tortureCopy } from '../../torture/copy.mjs'
-import { generator } from '../../torture/random.mjs'
+import { differencesOf, tortureCopy } from '../../helpers/checks/torture/copy.mjs'
+import { generator } from '../../helpers/checks/torture/random.mjs'
 import { pythonPath } from './python.ts'
 
 /** `npm run torture:copy` is the long form, with twenty kills. */

@@ -2,14 +2,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
-import { startDoctoredCluster } from '../../helpers/doctored-cluster.ts'
+import { startDiagnosedCluster } from '../../helpers/clusters/diagnosed-cluster.ts'
 import { librdkafkaMember } from './python.ts'
 
 /** Each misconfigured client has the id of its finding as its client id and group id. */
 const ids = ['aborted-records-read', 'busy-fetches', 'commit-per-record']
 
 it('reports misconfigured consumers of kafkajs and librdkafka, but not their healthy twins', async () => {
-  const cluster = await startDoctoredCluster(['plain', 'aborted', 'idle'].map(name => ({ name, partitions: 1 })))
+  const cluster = await startDiagnosedCluster(['plain', 'aborted', 'idle'].map(name => ({ name, partitions: 1 })))
   onTestFinished(() => cluster.close())
   const kafka = (clientId: string) => new Kafka({ clientId, brokers: cluster.servers.split(','), logLevel: logLevel.NOTHING })
   const producer = kafka('setup').producer({ transactionalId: 'setup' })

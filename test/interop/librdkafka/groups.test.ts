@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import { playGroupLife } from '../../helpers/group-scenario.ts'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/in-process-cluster.ts'
+import { playGroupLife } from '../../helpers/checks/group-scenario.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import { librdkafkaMember } from './python.ts'
 
 const sessionTimeoutMs = 3_000

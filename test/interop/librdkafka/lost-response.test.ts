@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
-import { startProxiedBroker } from '../../helpers/proxied-broker.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
+import { startProxiedBroker } from '../../helpers/clusters/proxied-broker.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
 import { librdkafkaMember } from './python.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 

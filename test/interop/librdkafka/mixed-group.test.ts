@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { Admin, Consumer, deserializers, Producer } from '../../../broker-core/client/node/index.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import { librdkafkaMember } from './python.ts'
 
 it.each([

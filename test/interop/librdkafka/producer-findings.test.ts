@@ -1,7 +1,7 @@
 import { Kafka, logLevel, Partitioners, type Producer, type ProducerConfig } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
-import { startDoctoredCluster } from '../../helpers/doctored-cluster.ts'
-import { JsonProcess } from '../../helpers/json-process.ts'
+import { startDiagnosedCluster } from '../../helpers/clusters/diagnosed-cluster.ts'
+import { JsonProcess } from '../../helpers/clients/json-process.ts'
 import { program, pythonPath } from './python.ts'
 
 const keys = ['354afe16-939a-4ea8-8e17-8bb0840b6886', 'f562ac3b-2224-4e25-a0ab-56094e10c239', 'TT0124', 'a', 'bc', 'def']
@@ -12,8 +12,8 @@ const wellSet = { 'enable.idempotence': true, 'compression.type': 'gzip', 'linge
 const rivals = ['first', 'second']
 const single = (name: string, partitions = 1) => ({ name, partitions, replicationFactor: 1 })
 
-async function scene(...options: Parameters<typeof startDoctoredCluster>) {
-  const cluster = await startDoctoredCluster(...options)
+async function scene(...options: Parameters<typeof startDiagnosedCluster>) {
+  const cluster = await startDiagnosedCluster(...options)
   onTestFinished(() => cluster.close())
   const python = new JsonProcess(pythonPath, [program('write.py'), cluster.servers], () => undefined)
   onTestFinished(async () => void (await python.kill()))

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { GroupMember } from '../../helpers/group-member.ts'
+import { GroupMember } from '../../helpers/clients/group-member.ts'
 import { findLibrdkafka } from '../../setup/requirements.mjs'
 
 /** The Python that can load librdkafka: found by `npm test`, or looked up here if a test runs alone. */

@@ -3,7 +3,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { Admin, Producer } from '../../../broker-core/client/node/index.ts'
 import type { startCluster } from '../../../src-main/library/test-cluster/index.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { librdkafkaMember } from './python.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }

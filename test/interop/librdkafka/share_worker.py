@@ -1,4 +1,4 @@
-"""A member of a share group on librdkafka. See test/helpers/share-workers.ts."""
+"""A member of a share group on librdkafka. See test/helpers/checks/share-workers.ts."""
 import json
 import sys
 import threading

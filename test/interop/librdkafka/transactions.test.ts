@@ -1,8 +1,8 @@
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { GroupMember } from '../../helpers/group-member.ts'
-import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/in-process-cluster.ts'
-import { JsonProcess, until } from '../../helpers/json-process.ts'
+import type { GroupMember } from '../../helpers/clients/group-member.ts'
+import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { JsonProcess, until } from '../../helpers/clients/json-process.ts'
 import { librdkafkaMember, program, pythonPath } from './python.ts'
 
 interface Answer {

@@ -1,5 +1,5 @@
 import { it } from 'vitest'
-import { startScenario } from '../../helpers/scenario-command.ts'
+import { startScenario } from '../../helpers/app/scenario-command.ts'
 import { pathOf } from './matrix.ts'
 
 const commands = ['--reset', 'rm -f rows.txt', '--result', 'cat rows.txt']

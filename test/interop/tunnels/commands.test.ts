@@ -9,12 +9,12 @@ import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { expect, it, onTestFinished } from 'vitest'
 import { defaultDataDirectory } from '../../../src-main/settings/directories.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'
-import { createTopics, createTestKafka } from '../../e2e/kafka-client.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { addScramUsers } from '../../helpers/sign-in/play.ts'
-import { hiddenCluster } from '../../helpers/tunnels/hidden-cluster.ts'
-import { scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
-import { describeHost, useSshConfig } from '../../helpers/tunnels/ssh-config.ts'
+import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { addScramUsers } from '../../helpers/checks/authentication/play.ts'
+import { hiddenCluster } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { scratchFolder, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
+import { describeHost, useSshConfig } from '../../helpers/clusters/tunnels/ssh-config.ts'
 
 const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
 const count = (text: string, part: string) => text.split(part).length - 1

@@ -9,9 +9,9 @@ import { noSecrets } from '../../../src-main/connections/connection-secrets.ts'
 import { tunneledNetwork } from '../../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../../src-main/connections/tunnels/open-tunnel.ts'
 import { openSshTunnel } from '../../../src-main/connections/tunnels/openssh-tunnel.ts'
-import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/tunnels/hidden-cluster.ts'
-import { newKey, scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
-import { describeHost, type Sshd, useSshConfig } from '../../helpers/tunnels/ssh-config.ts'
+import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { newKey, scratchFolder, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
+import { describeHost, type Sshd, useSshConfig } from '../../helpers/clusters/tunnels/ssh-config.ts'
 
 const tunnel = { kind: 'openssh', destination: 'bastion' } as const
 const count = (text: string, part: string) => text.split(part).length - 1

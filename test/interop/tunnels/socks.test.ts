@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { mockRegistry } from '../../helpers/mock-registry.ts'
-import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/tunnels/hidden-cluster.ts'
-import { startMicrosocks } from '../../helpers/tunnels/servers.ts'
+import { mockRegistry } from '../../helpers/fakes/mock-registry.ts'
+import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { startMicrosocks } from '../../helpers/clusters/tunnels/servers.ts'
 
 async function behindSocks() {
   const { ports } = await hiddenCluster({ advertises: (_id, port) => `inner.kafka.example:${port}` })

@@ -10,9 +10,15 @@ import { noSecrets } from '../../../src-main/connections/connection-secrets.ts'
 import { testConnection } from '../../../src-main/connections/test-connection.ts'
 import { tunneledNetwork } from '../../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../../src-main/connections/tunnels/open-tunnel.ts'
-import { mockRegistry } from '../../helpers/mock-registry.ts'
-import { emptyWorkbench, failedStep, hiddenCluster, roundTrip, tlsFixture } from '../../helpers/tunnels/hidden-cluster.ts'
-import { newKey, startSshd } from '../../helpers/tunnels/servers.ts'
+import { mockRegistry } from '../../helpers/fakes/mock-registry.ts'
+import {
+  emptyWorkbench,
+  failedStep,
+  hiddenCluster,
+  roundTrip,
+  tlsFixture,
+} from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { newKey, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
 
 type Sshd = Awaited<ReturnType<typeof startSshd>>
 const secrets = { sshPassphrase: 'open sesame', jumpPassphrase: 'open sesame' }

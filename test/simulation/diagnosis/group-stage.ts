@@ -13,11 +13,11 @@ import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import { createKafkaProbe } from '../../../src-main/sampling/polling/kafka-probe.ts'
 import { createDenialCache } from '../../../src-main/sampling/polling/denial-cache.ts'
 import { createTopicDetailsCache } from '../../../src-main/sampling/topics/topic-details-cache.ts'
-import { noDisk } from '../../compliance/no-disk.ts'
-import type { MemberProperties } from '../../helpers/consuming-program.ts'
-import { onlyKafkaErrors, pause, until } from '../sim-clients.ts'
-import { createSimCluster, type SimCluster } from '../sim-cluster.ts'
-import { createSimWorld, type RunningProcess, type SimWorld } from '../sim-env.ts'
+import { noDisk } from '../../helpers/fakes/no-disk.ts'
+import type { MemberProperties } from '../../helpers/clients/consuming-program.ts'
+import { onlyKafkaErrors, pause, until } from '../../helpers/simulation/sim-clients.ts'
+import { createSimCluster, type SimCluster } from '../../helpers/simulation/sim-cluster.ts'
+import { createSimWorld, type RunningProcess, type SimWorld } from '../../helpers/simulation/sim-env.ts'
 
 /** The topic and the group of every situation. */
 export const [topic, group] = ['jobs', 'workers']

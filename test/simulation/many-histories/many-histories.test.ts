@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { summarizeSamples } from '../../helpers/record-history/check-history.ts'
-import type { HistorySample } from '../../helpers/record-history/client-log.ts'
+import { summarizeSamples } from '../../helpers/checks/record-history/check-history.ts'
+import type { HistorySample } from '../../helpers/checks/record-history/client-log.ts'
 import { sampleHistories } from '../record-history/sample-histories.ts'
 
 it('makes no false statement in 10,000 histories under random faults', async () => {

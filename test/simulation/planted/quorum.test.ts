@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { buildMutant } from '../quorum/build-mutant.ts'
-import { type Mutant, quorumMutants } from '../quorum/mutants.ts'
-import { InvariantBroken } from '../quorum/quorum-invariants.ts'
-import { storm, type StormOptions } from '../quorum/storm.ts'
-import { joiningMutants, leavingMutants, voterMutants } from '../quorum/voter-mutants.ts'
+import { buildMutant } from '../../helpers/simulation/quorum/build-mutant.ts'
+import { type Mutant, quorumMutants } from '../../helpers/simulation/quorum/mutants.ts'
+import { InvariantBroken } from '../../helpers/simulation/quorum/quorum-invariants.ts'
+import { storm, type StormOptions } from '../../helpers/simulation/quorum/storm.ts'
+import { joiningMutants, leavingMutants, voterMutants } from '../../helpers/simulation/quorum/voter-mutants.ts'
 
 const seedsMax = Number(process.env.MUTANT_SEEDS ?? 150)
 

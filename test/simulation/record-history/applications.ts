@@ -3,17 +3,17 @@ import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offse
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import { noDisk } from '../../compliance/no-disk.ts'
-import type { MemberProperties } from '../../helpers/consuming-program.ts'
+import { noDisk } from '../../helpers/fakes/no-disk.ts'
+import type { MemberProperties } from '../../helpers/clients/consuming-program.ts'
 import {
   type ClientLog,
   createClientLog,
   createTransaction,
   type LoggedConsumer,
   type LoggedTransaction,
-} from '../../helpers/record-history/client-log.ts'
-import { onlyKafkaErrors, pause } from '../sim-clients.ts'
-import type { SimWorld } from '../sim-env.ts'
+} from '../../helpers/checks/record-history/client-log.ts'
+import { onlyKafkaErrors, pause } from '../../helpers/simulation/sim-clients.ts'
+import type { SimWorld } from '../../helpers/simulation/sim-env.ts'
 import { logRequests } from './logging-client.ts'
 
 export interface Applications {

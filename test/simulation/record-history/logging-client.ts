@@ -8,7 +8,7 @@ import { listOffsets } from '../../../broker-core/kafka/protocol/messages/02-lis
 import { offsetCommit } from '../../../broker-core/kafka/protocol/messages/08-offset-commit.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
-import type { ClientLog, LoggedConsumer, LoggedSend, LoggedTransaction } from '../../helpers/record-history/client-log.ts'
+import type { ClientLog, LoggedConsumer, LoggedSend, LoggedTransaction } from '../../helpers/checks/record-history/client-log.ts'
 
 export interface LoggingContext {
   readonly client: KafkaClient

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { bulk } from '../../helpers/bulk.ts'
-import { measureUnknowns } from '../../helpers/record-history/check-history.ts'
+import { bulk } from '../../helpers/project/bulk.ts'
+import { measureUnknowns } from '../../helpers/checks/record-history/check-history.ts'
 import { sampleHistories } from './sample-histories.ts'
 
 /** The suite `record-histories` runs longer seeds, until it has 10,000 histories. */

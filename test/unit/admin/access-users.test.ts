@@ -3,7 +3,7 @@ import { errorCode, type KafkaErrorName } from '../../../broker-core/kafka/model
 import { describeUserScramCredentials } from '../../../broker-core/kafka/protocol/messages/50-describe-user-scram-credentials.ts'
 import { alterUserScramCredentials } from '../../../broker-core/kafka/protocol/messages/51-alter-user-scram-credentials.ts'
 import { removeUser } from '../../../src-main/admin/access/access-control.ts'
-import { scriptedCluster } from '../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 /** The controller has credentials for these mechanisms, but the broker does not know them yet. */
 async function clientOf(passwords: Set<number>, otherwise: KafkaErrorName = 'RESOURCE_NOT_FOUND') {

@@ -5,7 +5,7 @@ import { planLevel } from '../../../src-main/admin/schemas/plan-level.ts'
 import { planSchemaDeletion } from '../../../src-main/admin/schemas/plan-schema-deletion.ts'
 import { HttpError } from '../../../src-main/connections/http/http-error.ts'
 import type { RegistryClient } from '../../../src-main/connections/registry/client.ts'
-import { registryHere } from '../../helpers/registry-here.ts'
+import { createInMemoryRegistryClient } from '../../helpers/fakes/in-memory-registry-client.ts'
 
 const { signal } = new AbortController()
 const listEffects = (prepared: PreparedChange) =>
@@ -16,7 +16,7 @@ const record = (name: string, type: string) => JSON.stringify({ type: 'record', 
 
 /** `a` inherits BACKWARD, and `b` has it as its own level. The config of `denied` and the topics cannot be read. */
 async function createRegistry() {
-  const { ask, client: unrestricted } = registryHere()
+  const { ask, client: unrestricted } = createInMemoryRegistryClient()
   for (const subject of ['a', 'b', 'denied']) await ask(`POST /subjects/${subject}/versions`, { schema: record('A', 'int') })
   await ask('PUT /config/b', { compatibility: 'BACKWARD' })
   const client: RegistryClient = {

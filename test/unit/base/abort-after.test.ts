@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events'
 import { expect, it } from 'vitest'
 import { abortAfter } from '../../../src-main/base/scheduling/abort-after.ts'
-import { ManualTime } from '../../helpers/manual-time.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 it('times out, and leaves nothing on its parent', () => {
   const time = new ManualTime()

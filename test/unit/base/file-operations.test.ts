@@ -17,9 +17,9 @@ import { openSettings } from '../../../src-main/settings/settings.ts'
 import { withPartialFileCleanup } from '../../../src-main/transfer/export/export.ts'
 import { openBundle } from '../../../src-main/transfer/slices/bundle/open-bundle.ts'
 import { openUiFiles } from '../../../src-main/transfer/ui-files.ts'
-import { reallyIgnoresCase, RuledFolder, ruleSets } from '../../helpers/file-rules.ts'
-import { batchAt, topicOf, writeBundle } from '../../helpers/made-slice.ts'
-import { ManualTime } from '../../helpers/manual-time.ts'
+import { reallyIgnoresCase, RuledFolder, ruleSets } from '../../helpers/fakes/ruled-folder.ts'
+import { batchAt, topicOf, writeBundle } from '../../helpers/data/slices.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 const read = (path: string) => readFileSync(path, 'utf8')
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { commandDecoders, describeHint } from '../../../src-main/cli/own/records/command-decoding.ts'
-import { writeDecoderFiles } from '../../helpers/decoder-files.ts'
+import { writeDecoderFiles } from '../../helpers/data/decoder-files.ts'
 
 const leavingTrace = `require('node:fs').writeFileSync(__filename + '.ran', ''); exports.decode = bytes => bytes.length`
 

@@ -5,8 +5,8 @@ import { allCommandNames, commandNames, commandLoaders, listOptions } from '../.
 import { formatAppHelp, formatRequestedHelp } from '../../../src-main/cli/help.ts'
 import { parseArguments } from '../../../src-main/cli/shell/options.ts'
 import { ownCommands } from '../../../src-main/setup/flags.mjs'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { runOurs } from '../../interop/kafka-commands/run-ours.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
 import { generateCommandReference } from './command-reference.ts'
 
 const referenceFolder = join(projectFolder, 'docs', 'reference')
@@ -33,7 +33,7 @@ it.each(['package', 'desktop'] as const)('the overview of the %s explains each o
 
 it('help COMMAND prints the same as COMMAND --help, and corrects a mistyped name', async () => {
   const help = await formatRequestedHelp('package', 'slice')
-  expect((await runOurs(['slice', '--help'])).stdout).toBe(help)
+  expect((await runCli(['slice', '--help'])).stdout).toBe(help)
   expect(help).toMatch(/^masking:\n {2}--mask /m)
   await expect(formatRequestedHelp('package', 'brwose')).rejects.toThrow('did you mean browse?')
 })
@@ -44,7 +44,7 @@ it.each([
   [['help', 'brow'], 'browse'],
   [['help', 'man'], 'manual'],
 ])('completes %j', async (words, candidate) => {
-  expect((await runOurs(['completion', 'candidates', ...words])).stdout).toBe(`${candidate}\n`)
+  expect((await runCli(['completion', 'candidates', ...words])).stdout).toBe(`${candidate}\n`)
 })
 
 it('the reference is current (to rewrite it: npx vitest run --project unit cli/commands --update)', async () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
 import { ownCommands, startCommand, windowCommand, type Flags } from '../../../src-main/setup/flags.mjs'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 import {
   parseBrokerOptions,
   parseExportOptions,

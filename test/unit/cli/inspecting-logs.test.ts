@@ -6,7 +6,7 @@ import { javaDate } from '../../../src-main/cli/shell/java-compat.ts'
 import { recordJson } from '../../../src-main/cli/kafka/records/record-json.ts'
 import { remoteLogMetadataText } from '../../../src-main/cli/kafka/server/remote-log-metadata.ts'
 import { compareReplicas } from '../../../src-main/cli/kafka/replicas/replica-verification.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { ScriptedLog } from '../client/scripted-log.ts'
 
 it.each([Buffer.from('salt'), new TextEncoder().encode('salt')])('prints the bytes of an internal record in base64', salt => {

@@ -5,8 +5,8 @@ import { plainSettingsOf } from '../../../src-main/cli/connection/client-setting
 import { commandRegistry } from '../../../src-main/cli/connection/command-registry.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
 import { registrySubjects } from '../../../src-main/connections/registry/registry-schemas.ts'
-import { startIdentityProvider } from '../../helpers/identity-provider.ts'
-import { mockRegistry } from '../../helpers/mock-registry.ts'
+import { startIdentityProvider } from '../../helpers/fakes/identity-provider.ts'
+import { mockRegistry } from '../../helpers/fakes/mock-registry.ts'
 
 interface Setup {
   /** The value of KAFKA_OPTS. */

@@ -7,8 +7,8 @@ import { commandNames } from '../../../src-main/cli/commands.ts'
 import { serverStop } from '../../../src-main/cli/kafka/server/running-servers.ts'
 import { serverConfig } from '../../../src-main/cli/kafka/server/server-properties.ts'
 import { parseServeOptions } from '../../../src-main/cli/own/program-options.ts'
-import { runOurs } from '../../interop/kafka-commands/run-ours.ts'
-import { projectFolder } from '../../tidy/source-files.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { projectFolder } from '../../helpers/project/source-files.ts'
 
 const topic = 'older-tutorials'
 const oneLineWithHint = new RegExp(`^.*brokerbench help manual ${topic}\n?$`)
@@ -44,7 +44,7 @@ describe('ZooKeeper settings', () => {
     const logs = mkdtempSync(join(tmpdir(), 'brokerbench-daemon-'))
     onTestFinished(() => rmSync(logs, { recursive: true, maxRetries: 10 }))
     const start = (...words: string[]) =>
-      runOurs(['server-start', '-daemon', 'file', ...words], '', {
+      runCli(['server-start', '-daemon', 'file', ...words], '', {
         program: [process.execPath, '--version'],
         environment: name => (name === 'LOG_DIR' ? logs : undefined),
         readFile: () => Buffer.from(zooKeeper),
@@ -65,13 +65,13 @@ it.each([
   'zookeeper-server-start zookeeper.properties',
   'zkCli.sh',
 ])('%s points to the manual', async line => {
-  expect(await runOurs(line.split(' '))).toEqual({ status: 1, stdout: '', stderr: expect.stringMatching(oneLineWithHint) })
+  expect(await runCli(line.split(' '))).toEqual({ status: 1, stdout: '', stderr: expect.stringMatching(oneLineWithHint) })
 })
 
 it.skipIf(process.platform === 'win32')("install-shims writes ZooKeeper's scripts", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-shims-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  await runOurs(['install-shims', folder], '', { program: ['/bin/echo'] })
+  await runCli(['install-shims', folder], '', { program: ['/bin/echo'] })
   for (const name of ['zookeeper-server-start', 'zookeeper-server-stop', 'zookeeper-shell'])
     expect(execFileSync(join(folder, `${name}.sh`), ['file'], { env: { PATH: folder }, encoding: 'utf8' })).toBe(`${name} file\n`)
 })
@@ -82,16 +82,16 @@ it('serve --zookeeper points to the manual', () => {
 
 describe('without arguments', () => {
   it.each(commandNames.kafka.filter(name => name !== 'server-stop'))('%s fails and prints its options', async name => {
-    const { stdout: help } = await runOurs([name, '--help'])
-    expect(await runOurs([name])).toEqual({ status: 1, stdout: '', stderr: expect.stringContaining(help) })
+    const { stdout: help } = await runCli([name, '--help'])
+    expect(await runCli([name])).toEqual({ status: 1, stdout: '', stderr: expect.stringContaining(help) })
   })
 
   it('server-stop still runs', async () => {
     vi.spyOn(serverStop, 'run').mockResolvedValueOnce(0)
-    expect(await runOurs(['server-stop'])).toEqual({ status: 0, stdout: '', stderr: '' })
+    expect(await runCli(['server-stop'])).toEqual({ status: 0, stdout: '', stderr: '' })
   })
 })
 
 it.each(['topics --lsit', 'install-shims'])('%s prints only its error', async line => {
-  expect((await runOurs(line.split(' '))).stderr).toMatch(/^.* --help\)\n$/)
+  expect((await runCli(line.split(' '))).stderr).toMatch(/^.* --help\)\n$/)
 })

@@ -1,8 +1,8 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { unpackRecording } from '../../helpers/recorded-directories.ts'
-import { runOurs } from '../../interop/kafka-commands/run-ours.ts'
+import { unpackRecording } from '../../helpers/data/recorded-directories.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
 
 const recording = unpackRecording('kafka')
 afterAll(() => recording.remove())
@@ -14,7 +14,7 @@ function copySegment(): string {
   return join(folder, '00000000000000000101')
 }
 
-const verify = (path: string) => runOurs(['dump-log', '--verify-index-only', '--files', path])
+const verify = (path: string) => runCli(['dump-log', '--verify-index-only', '--files', path])
 
 /** The expected lines are those of Kafka 4.4.0 for the same files. */
 it.each<[string, (index: Buffer) => void, readonly string[]]>([
@@ -53,5 +53,5 @@ it.each(['index', 'timeindex'])('dump-log prints a .%s file without its segment,
   rmSync(`${segment}.log`)
   const path = `${segment}.${suffix}`
   expect(await verify(path)).toMatchObject({ status: 1, stderr: expect.stringContaining(`${segment}.log is missing`) })
-  expect(await runOurs(['dump-log', '--files', path])).toMatchObject({ status: 0, stderr: '' })
+  expect(await runCli(['dump-log', '--files', path])).toMatchObject({ status: 0, stderr: '' })
 })

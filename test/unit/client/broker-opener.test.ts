@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Canceller } from '../../../broker-core/client/canceller.ts'
 import { brokerOpener } from '../../../broker-core/client/connections/broker-opener.ts'
 import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
-import { answering, env, server } from '../kafka/wire/loopback.ts'
+import { answering, env, server } from '../../helpers/system/loopback.ts'
 
 /** Closes the connection for newer versions of ApiVersions, as Azure Event Hubs does. */
 async function oldBroker(versionMax: () => number) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { onCancel, orCancelled, pause } from '../../../broker-core/client/cancel.ts'
 import { Canceller } from '../../../broker-core/client/canceller.ts'
-import { env } from '../kafka/wire/loopback.ts'
+import { env } from '../../helpers/system/loopback.ts'
 
 describe('cancelling', () => {
   it('any number of calls share one listener on the signal, which is removed after the last of them', () => {

@@ -14,8 +14,8 @@ import { createInMemoryClusterPin } from '../../../broker-core/kafka/wire/cluste
 import { connect } from '../../../src-main/cli/connection/connect.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
 import { testConnection } from '../../../src-main/connections/test-connection.ts'
-import { freePorts } from '../../helpers/free-ports.ts'
-import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { freePorts } from '../../helpers/system/free-ports.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 async function clusterNamed(clusterId: string | null, brokers = 1): Promise<ScriptedCluster> {
   const cluster = await scriptedCluster(brokers)

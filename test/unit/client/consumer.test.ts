@@ -9,8 +9,8 @@ import { joinGroup } from '../../../broker-core/kafka/protocol/messages/11-join-
 import { heartbeat } from '../../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { leaveGroup } from '../../../broker-core/kafka/protocol/messages/13-leave-group.ts'
 import { syncGroup } from '../../../broker-core/kafka/protocol/messages/14-sync-group.ts'
-import { type ConsumingProgram, type MemberProperties, startConsuming } from '../../helpers/consuming-program.ts'
-import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { type ConsumingProgram, type MemberProperties, startConsuming } from '../../helpers/clients/consuming-program.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from './scripted-log.ts'
 import { soon } from './soon.ts'
 

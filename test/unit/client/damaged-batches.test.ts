@@ -4,9 +4,9 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
 import { setInt32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
-import { oldMessage } from '../../helpers/old-messages.ts'
-import { recordsFrom } from '../../helpers/read-records.ts'
-import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { oldMessage } from '../../helpers/data/old-messages.ts'
+import { recordsFrom } from '../../helpers/clients/read-records.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from './scripted-log.ts'
 
 let cluster: ScriptedCluster

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { Admin } from '../../../broker-core/client/node/index.ts'
 import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
-import { scriptedCluster } from './scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 it('a function for tokens that rejects is an error at first, and is asked again once it has worked', async () => {
   const cluster = await scriptedCluster(1)

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createTopics as createTopicsApi } from '../../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { scriptedCluster } from './scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 it('a request with a value of the wrong type fails with a clear error, and the connection stays usable', async () => {
   const cluster = await scriptedCluster(1)

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { offsetCommit } from '../../../broker-core/kafka/protocol/messages/08-offset-commit.ts'
-import { scriptedCluster } from './scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 it('splits a large reset, and tells which offsets were changed before a request failed', async () => {
   const cluster = await scriptedCluster(1)

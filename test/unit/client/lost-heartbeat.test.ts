@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { consumerGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/68-consumer-group-heartbeat.ts'
-import { startConsuming } from '../../helpers/consuming-program.ts'
-import { scriptedCluster } from './scripted-cluster.ts'
+import { startConsuming } from '../../helpers/clients/consuming-program.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 it('CG-08: reports everything after a heartbeat without a response, since Apache Kafka repeats an assignment only then', async () => {
   const cluster = await scriptedCluster(1)

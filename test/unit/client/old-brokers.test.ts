@@ -19,8 +19,8 @@ import { createTopics as createTopicsApi } from '../../../broker-core/kafka/prot
 import { deleteTopics as deleteTopicsApi } from '../../../broker-core/kafka/protocol/messages/20-delete-topics.ts'
 import { initProducerId } from '../../../broker-core/kafka/protocol/messages/22-init-producer-id.ts'
 import { describeAcls } from '../../../broker-core/kafka/protocol/messages/29-describe-acls.ts'
-import { readRecords } from '../../helpers/read-records.ts'
-import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { readRecords } from '../../helpers/clients/read-records.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from './scripted-log.ts'
 
 /** The versions that Apache Kafka 2.0 supported of the APIs that the client uses. */

@@ -10,7 +10,7 @@ import {
 import { producerRules, readProducerProperties } from '../../../broker-core/client/properties/producer-properties.ts'
 import { securityNames } from '../../../broker-core/client/properties/security-names.ts'
 import { splitOffSecurity } from '../../../broker-core/client/node/security-properties.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 
 const servers = { 'bootstrap.servers': 'localhost:9092' }
 /** As a JavaScript program without types may pass them. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { backoffMs, retrying } from '../../../broker-core/client/retry.ts'
-import { createSimTime, simClock, simTimers, createSimProcess } from '../../simulation/sim-clock.ts'
+import { createSimTime, simClock, simTimers, createSimProcess } from '../../helpers/simulation/sim-clock.ts'
 
 function world() {
   const time = createSimTime()

@@ -14,8 +14,8 @@ import { describeConfigs as describeConfigsApi } from '../../../broker-core/kafk
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { deleteGroups } from '../../../broker-core/kafka/protocol/messages/42-delete-groups.ts'
 import { describeCluster } from '../../../broker-core/kafka/protocol/messages/60-describe-cluster.ts'
-import { env } from '../kafka/wire/loopback.ts'
-import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { env } from '../../helpers/system/loopback.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from './scripted-log.ts'
 import { soon } from './soon.ts'
 

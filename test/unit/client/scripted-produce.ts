@@ -3,8 +3,8 @@ import type { RequestOf, ResponseOf } from '../../../broker-core/kafka/protocol/
 import type { produce } from '../../../broker-core/kafka/protocol/messages/00-produce.ts'
 import { readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
-import { env } from '../kafka/wire/loopback.ts'
-import type { ScriptedCluster } from './scripted-cluster.ts'
+import { env } from '../../helpers/system/loopback.ts'
+import type { ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 /** A batch as the broker received it. */
 export interface Appended {

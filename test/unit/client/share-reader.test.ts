@@ -9,9 +9,9 @@ import type { RequestOf } from '../../../broker-core/kafka/protocol/api.ts'
 import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/76-share-group-heartbeat.ts'
 import { shareFetch } from '../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
 import { shareAcknowledge } from '../../../broker-core/kafka/protocol/messages/79-share-acknowledge.ts'
-import { runOurs } from '../../interop/kafka-commands/run-ours.ts'
-import { env } from '../kafka/wire/loopback.ts'
-import { scriptedCluster } from './scripted-cluster.ts'
+import { runCli } from '../../helpers/app/run-cli.ts'
+import { env } from '../../helpers/system/loopback.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from './scripted-log.ts'
 
 const topicId = 'AAAAAAAAAAEAAAAAAAAAAg'
@@ -150,14 +150,14 @@ describe('console-share-consumer', () => {
 
   it('acknowledges only what it has printed', async () => {
     const { server, requests } = await scripted()
-    const { stdout } = await runOurs([...words, ...server, '--release', '--formatter-property', 'print.delivery=true'])
+    const { stdout } = await runCli([...words, ...server, '--release', '--formatter-property', 'print.delivery=true'])
     expect([stdout, requests().at(-1)]).toEqual(['Delivery:1\ta\n', '1 ShareAcknowledge -1 0-0:2 2-2:0'])
   })
 
   it('rejects a record that cannot be printed, and prints no part of it', async () => {
     const { server, requests } = await scripted()
     const failing = ['--value-deserializer', 'LongDeserializer', '--formatter-property', 'print.offset=true']
-    const { stdout } = await runOurs([...words, ...server, ...failing, '--reject-message-on-error'])
+    const { stdout } = await runCli([...words, ...server, ...failing, '--reject-message-on-error'])
     expect([stdout, requests().at(-1)]).toEqual(['', '1 ShareAcknowledge -1 0-0:3 2-2:0'])
   })
 
@@ -165,7 +165,7 @@ describe('console-share-consumer', () => {
     const { cluster, server, refusals } = await scripted()
     if (reason === 'no such request') cluster.versions.set(shareGroupHeartbeat.name, null)
     else refusals.heartbeat.push('UNSUPPORTED_VERSION')
-    const { status, stderr } = await runOurs([...words, ...server])
+    const { status, stderr } = await runCli([...words, ...server])
     expect([status, stderr]).toEqual([1, expect.stringContaining('This cluster has no share groups')])
   })
 })

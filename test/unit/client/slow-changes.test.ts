@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createTopics as createTopicsApi } from '../../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { scriptedCluster } from './scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 it('a slow change at the controller is sent only once, although a parallel request has a shorter timeout', async () => {
   const cluster = await scriptedCluster(1)

@@ -8,7 +8,7 @@ import { addPartitionsToTxn } from '../../../broker-core/kafka/protocol/messages
 import { addOffsetsToTxn } from '../../../broker-core/kafka/protocol/messages/25-add-offsets-to-txn.ts'
 import { endTxn } from '../../../broker-core/kafka/protocol/messages/26-end-txn.ts'
 import { txnOffsetCommit } from '../../../broker-core/kafka/protocol/messages/28-txn-offset-commit.ts'
-import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { type Appended, batchIn, type Verdict, verdictReply } from './scripted-produce.ts'
 
 async function producing(judge: (batch: Appended) => Verdict) {

@@ -7,7 +7,7 @@ import { createConnectionGuard } from '../../../src-main/connections/connection-
 import type { Connections } from '../../../src-main/connections/connections.ts'
 import { isHttpReadRequest } from '../../../src-main/connections/http/read-requests.ts'
 import { registryClient } from '../../../src-main/connections/registry/client.ts'
-import { mockRegistry } from '../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../helpers/fakes/mock-registry.ts'
 
 describe('what counts as a read', () => {
   it.each([

@@ -6,8 +6,8 @@ import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api
 import { describeConfigs } from '../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { findMappings } from '../../../src-main/connections/find-mappings.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
-import { answering, server } from '../kafka/wire/loopback.ts'
+import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
+import { answering, server } from '../../helpers/system/loopback.ts'
 
 interface Played {
   readonly clusterId: string

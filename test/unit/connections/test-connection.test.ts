@@ -9,8 +9,8 @@ import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { testConnection } from '../../../src-main/connections/test-connection.ts'
 import type { ClientSecurity } from '../../../src-main/connections/authentication/credentials.ts'
-import { answering, server } from '../kafka/wire/loopback.ts'
-import { bulk } from '../../helpers/bulk.ts'
+import { answering, server } from '../../helpers/system/loopback.ts'
+import { bulk } from '../../helpers/project/bulk.ts'
 
 const pem = (name: string) => readFileSync(new URL(`../../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')
 const trusting: ClientSecurity['tls'] = { caPem: pem('root-certificate') }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { generateOpenApi, openApiPath } from '../../openapi/document.ts'
+import { generateOpenApi, openApiPath } from '../../helpers/app/openapi/document.ts'
 
 it('the OpenAPI file matches the contract', async () => {
   await expect(generateOpenApi()).toMatchFileSnapshot(openApiPath)

@@ -13,7 +13,7 @@ import type { DesktopState } from '../../../src-main/desktop/desktop-state.ts'
 import { findHiddenSwitches, parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
 import { openingArea, openPositionStore } from '../../../src-main/desktop/window-position.ts'
 import { UsageFailure } from '../../../src-main/cli/shell/failure.ts'
-import { runShell } from '../../helpers/platform.ts'
+import { runShell } from '../../helpers/system/platform.ts'
 
 const isFolder = (path: string) => path === 'kafka-logs'
 const isBundle = (path: string) => path === 'bug.zip'

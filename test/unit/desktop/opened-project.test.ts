@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { findOpenedProject } from '../../../src-main/app/opened-project.ts'
 import { parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 it('recognizes a project by its file, its URL or its folder', () => {
   const folder = newDataFolder()

@@ -7,7 +7,7 @@ import type { LogRecord } from '../../../src-main/formats/log-record.ts'
 import type { ClusterReader } from '../../../src-main/library/test-cluster/cluster-reader.ts'
 import type { WaitContext } from '../../../src-main/library/test-cluster/wait.ts'
 import type { Isolation, PartitionSource } from '../../../src-main/records/reading/partition-source.ts'
-import { createSimTime, simClock, simTimers } from '../../simulation/sim-clock.ts'
+import { createSimTime, simClock, simTimers } from '../../helpers/simulation/sim-clock.ts'
 
 /** What one offset of a log holds. A gap is a record that compaction has removed. */
 export type Entry = 'record' | 'aborted' | 'open' | 'marker' | 'gap' | 'unreplicated' | Partial<LogRecord>

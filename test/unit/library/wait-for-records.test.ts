@@ -5,7 +5,7 @@ import type { ParsedOf } from '../../../src-main/contract/contract.ts'
 import type { TopicRecord } from '../../../src-main/contract/views/test-cluster.ts'
 import { waitForRecords } from '../../../src-main/library/test-cluster/wait-for-records.ts'
 import { createFinding, type Entry, FakeCluster, readTimeout } from './fake-cluster.ts'
-import { bulk } from '../../helpers/bulk.ts'
+import { bulk } from '../../helpers/project/bulk.ts'
 
 type Request = ParsedOf<'testCluster.waitForRecords'>
 

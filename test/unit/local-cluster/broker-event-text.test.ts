@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { brokerEventText } from '../../../src-main/local-cluster/brokers/broker-notice.ts'
-import { sourceFiles } from '../../tidy/source-files.ts'
+import { sourceFiles } from '../../helpers/project/source-files.ts'
 
 const warning = (event: string, fields: Record<string, string | number>) => brokerEventText({ level: 'warn', event, fields })
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { brokersInThreads } from '../../../src-main/local-cluster/brokers/broker-thread.ts'
-import { ManualTime } from '../../helpers/manual-time.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 function entryWith(code: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

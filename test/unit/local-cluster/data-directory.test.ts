@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openDataDirectory } from '../../../src-main/local-cluster/data/data-directory.ts'
 import type { ClusterFile } from '../../../src-main/local-cluster/data/data-directory.ts'
-import { recordingFolder } from '../../helpers/recorded-directories.ts'
-import { unpackArchive } from '../../helpers/archives.ts'
+import { recordingFolder } from '../../helpers/data/recorded-directories.ts'
+import { unpackArchive } from '../../helpers/system/archives.ts'
 
 let folder = ''
 beforeEach(() => {

@@ -7,7 +7,7 @@ import { type DataDirectory, openDataDirectory } from '../../../src-main/local-c
 import { judgeDisk } from '../../../src-main/local-cluster/data/disk-watch.ts'
 import { wipeDataDirectory } from '../../../src-main/local-cluster/data/format-cluster.ts'
 import { checkDiskSpace } from '../../../src-main/transfer/slices/import/check-import.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 function createFolder() {
   const folder = newDataFolder()

@@ -8,7 +8,7 @@ import {
   createPortReservations,
   isPortFree,
 } from '../../../src-main/local-cluster/port-choice.ts'
-import { freePorts } from '../../helpers/free-ports.ts'
+import { freePorts } from '../../helpers/system/free-ports.ts'
 
 const host = '127.0.0.1'
 const freeExcept =

@@ -8,8 +8,8 @@ import {
   writeSizes,
   verifySnapshotFiles,
 } from '../../../src-main/local-cluster/snapshots/snapshot-check.ts'
-import { batchAt } from '../../helpers/made-slice.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { batchAt } from '../../helpers/data/slices.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 /** The second batch is larger than the chunks in which a segment is read. */
 const saved = Buffer.concat([batchAt(0, ['a']), batchAt(1, ['b'.repeat(100_000)]), batchAt(2, ['c'])])

@@ -11,7 +11,7 @@ import { realVolume } from '../../../src-main/local-cluster/snapshots/linked-cop
 import { findSnapshot } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
 import { SnapshotStore } from '../../../src-main/local-cluster/snapshots/snapshot-store.ts'
 import { finishEarlierRestore, restorePaths } from '../../../src-main/local-cluster/snapshots/swap-brokers.ts'
-import { type FileRules, reallyIgnoresCase, RuledFolder, ruleSets } from '../../helpers/file-rules.ts'
+import { type FileRules, reallyIgnoresCase, RuledFolder, ruleSets } from '../../helpers/fakes/ruled-folder.ts'
 
 const brokers = ['broker-1', 'broker-2']
 const segment = join('orders-0', '00000000000000000000.log')

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { refused } from '../../../src-main/base/failures.ts'
 import { removeOrphanedData, startInTemporaryData } from '../../../src-main/local-cluster/data/temporary-data.ts'
-import { bulk } from '../../helpers/bulk.ts'
+import { bulk } from '../../helpers/project/bulk.ts'
 
 function folder(): string {
   const made = mkdtempSync(join(tmpdir(), 'temporary-data-'))

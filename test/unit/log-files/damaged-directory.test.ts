@@ -9,7 +9,7 @@ import { readPartition } from '../../../broker-core/client/reading/read-partitio
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { createDirectoryNetwork } from '../../../src-main/log-files/directory-network.ts'
-import { recordsFrom } from '../../helpers/read-records.ts'
+import { recordsFrom } from '../../helpers/clients/read-records.ts'
 
 const env = nodeEnv()
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

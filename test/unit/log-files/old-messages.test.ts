@@ -7,8 +7,8 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { createDirectoryNetwork } from '../../../src-main/log-files/directory-network.ts'
-import { compressedMessages, oldMessage } from '../../helpers/old-messages.ts'
-import { readAllRecords } from '../../helpers/read-records.ts'
+import { compressedMessages, oldMessage } from '../../helpers/data/old-messages.ts'
+import { readAllRecords } from '../../helpers/clients/read-records.ts'
 
 const env = nodeEnv()
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

@@ -7,8 +7,8 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { createDirectoryNetwork } from '../../../src-main/log-files/directory-network.ts'
-import { unpackRecording } from '../../helpers/recorded-directories.ts'
-import type { Recording } from '../../helpers/recorded-directories.ts'
+import { unpackRecording } from '../../helpers/data/recorded-directories.ts'
+import type { Recording } from '../../helpers/data/recorded-directories.ts'
 
 describe.each(['kafka', 'brokerbench'] as const)('the files of a broker of %s, without the broker', by => {
   let recording: Recording

@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { formatArguments, serverProperties } from '../../../packaging/image/settings.mjs'
 import { parseJavaProperties } from '../../../src-main/shared/text/java-properties.ts'
-import { comparedSettings, imageFixture, type Variables } from '../../helpers/image/deployments.ts'
+import { comparedSettings, imageFixture, type Variables } from '../../helpers/clusters/image/deployments.ts'
 
 const readSecret = (path: string): string => readFileSync(imageFixture(`secrets/${basename(path)}`), 'utf8')
 const propertiesOf = (environment: Variables, file?: string): Variables =>

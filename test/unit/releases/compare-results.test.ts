@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { compareResults, formatChanges } from '../../package/releases/compare-results.ts'
+import { compareResults, formatChanges } from '../../helpers/releases/compare-results.ts'
 
 const recorded = { 'browse a: key': { 0: '1', 1: '2' } }
 const today = { 'browse a: key': { 0: 'one', 1: 'two\x1b' }, 'explain a: key': { 0: '1' } }

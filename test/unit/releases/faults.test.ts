@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
-import { releases } from '../../package/releases/frozen.ts'
+import { releases } from '../../helpers/releases/frozen.ts'
 
 it.for(releases().filter(it => it['fault-errors'] !== undefined))('accepts every error fault that $name accepted', release => {
   const faults = Object.entries(release['fault-errors'] ?? {}).flatMap(([api, { plain, applied }]) => [

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { call, noInput, stream, type Operation } from '../../../src-main/contract/calls/common.ts'
 import { contract } from '../../../src-main/contract/contract.ts'
-import { releases } from '../../package/releases/frozen.ts'
-import { contractInputs } from '../../package/releases/interfaces.ts'
+import { releases } from '../../helpers/releases/frozen.ts'
+import { contractInputs } from '../../helpers/releases/interfaces.ts'
 
 const frozen = new Set(releases().flatMap(release => Object.keys(release.contract)))
 const listOperations = (matches: (operation: Operation) => boolean): string[] =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { inputSchema } from '../../package/releases/interfaces.ts'
-import { narrowings } from '../../package/releases/narrowings.ts'
+import { inputSchema } from '../../helpers/releases/interfaces.ts'
+import { narrowings } from '../../helpers/releases/narrowings.ts'
 
 const text = z.string()
 const kinds = (limit: number) =>

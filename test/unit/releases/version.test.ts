@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { projectFolder } from '../../helpers/serve-process.ts'
-import { version } from '../../helpers/version.ts'
-import { releases } from '../../package/releases/frozen.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { version } from '../../helpers/project/version.ts'
+import { releases } from '../../helpers/releases/frozen.ts'
 
 const read = (path: string) => readFileSync(join(projectFolder, path), 'utf8')
 

@@ -14,7 +14,7 @@ import {
   draftToFault,
   formsFor,
 } from '../../../src-renderer/features/faults/fault-forms.ts'
-import { runShell } from '../../helpers/platform.ts'
+import { runShell } from '../../helpers/system/platform.ts'
 
 const firstFaults = (isLocal: boolean) =>
   formsFor(isLocal).map(

@@ -10,7 +10,7 @@ import {
   parseSpan,
 } from '../../../src-renderer/features/slices/slice-form.ts'
 import { savedText, describeChangesSince } from '../../../src-renderer/features/snapshots/snapshot-text.ts'
-import { runShell } from '../../helpers/platform.ts'
+import { runShell } from '../../helpers/system/platform.ts'
 
 const nowMs = Date.UTC(2026, 11, 26, 14, 5)
 const initial = { ...newForm('prod', ['orders'], 'local'), keptFields: new Map([['orders', ['value.status']]]) }

@@ -6,9 +6,9 @@ import { listGroups } from '../../../broker-core/kafka/protocol/messages/16-list
 import { createKafkaProbe } from '../../../src-main/sampling/polling/kafka-probe.ts'
 import { createPollingClient } from '../../../src-main/sampling/polling/polling-client.ts'
 import { createDenialCache } from '../../../src-main/sampling/polling/denial-cache.ts'
-import { scriptedCluster } from '../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { soon } from '../client/soon.ts'
-import { env } from '../kafka/wire/loopback.ts'
+import { env } from '../../helpers/system/loopback.ts'
 
 const never = new AbortController().signal
 const partitions = [0, 1].map(partition => ({ topic: 'orders', partition }))

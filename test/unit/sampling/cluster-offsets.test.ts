@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { ClusterOffsets } from '../../../src-main/sampling/cluster-offsets.ts'
-import { describeCluster, describeTopic } from '../../helpers/fake-probe.ts'
+import { describeCluster, describeTopic } from '../../helpers/fakes/fake-probe.ts'
 
 const orders = describeTopic('orders', [1, 2])
 

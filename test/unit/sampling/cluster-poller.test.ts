@@ -4,8 +4,8 @@ import { BatchReader } from '../../../src-main/sampling/polling/batch-reader.ts'
 import { ClusterPoller } from '../../../src-main/sampling/polling/cluster-poller.ts'
 import type { CommittedResult, Probe } from '../../../src-main/sampling/polling/probe.ts'
 import { formatLag } from '../../../src-main/shared/wording/lag-text.ts'
-import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fake-probe.ts'
-import { ManualTime } from '../../helpers/manual-time.ts'
+import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fakes/fake-probe.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 const cluster = describeCluster([describeTopic('orders', [1])])
 const endOffset = 10_000

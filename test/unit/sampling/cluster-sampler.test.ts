@@ -9,8 +9,8 @@ import { toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import type { Time } from '../../../src-main/base/scheduling/time.ts'
-import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fake-probe.ts'
-import { ManualTime } from '../../helpers/manual-time.ts'
+import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fakes/fake-probe.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 const orders = describeTopic('orders', [1])
 const cluster = describeCluster([orders])

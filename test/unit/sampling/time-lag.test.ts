@@ -8,7 +8,7 @@ import { UnreadRecords } from '../../../src-main/sampling/groups/unread-records.
 import { OffsetHistory } from '../../../src-main/sampling/offset-history.ts'
 import type { Probe } from '../../../src-main/sampling/polling/probe.ts'
 import { formatTimeLag } from '../../../src-main/shared/wording/lag-text.ts'
-import { describeCluster, describeTopic } from '../../helpers/fake-probe.ts'
+import { describeCluster, describeTopic } from '../../helpers/fakes/fake-probe.ts'
 
 const hourMs = 3_600_000
 const startMs = 1_800_000_000_000

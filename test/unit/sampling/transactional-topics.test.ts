@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { describeProducers } from '../../../broker-core/kafka/protocol/messages/61-describe-producers.ts'
 import { createTransactionalTopics } from '../../../src-main/sampling/topics/transactional-topics.ts'
-import { scriptedCluster } from '../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 
 const topic = (name: string, topicId = name) =>
   ({ name, topicId, isInternal: false, partitions: [{ partition: 0, leaderId: 1 }] }) as unknown as TopicMetadata

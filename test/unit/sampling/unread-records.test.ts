@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { BudgetExhausted } from '../../../src-main/records/reading/background-reads.ts'
 import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import type { Probe } from '../../../src-main/sampling/polling/probe.ts'
-import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fake-probe.ts'
-import { ManualTime } from '../../helpers/manual-time.ts'
+import { createFakeProbe, describeCluster, describeTopic } from '../../helpers/fakes/fake-probe.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 interface Log {
   readonly partitions?: number

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 /**
  * Requests and what release 8.3.1 of Confluent's registry returned, in a new context: the error code, or the body without the time and
@@ -26,7 +26,7 @@ const plain = (result: unknown): unknown =>
 it.each(recordings.map(recording => [recording.name, recording] as const))(
   'answers as Confluent’s registry: %s',
   async (_name, { steps }) => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     for (const [request, expected] of steps) {
       const [, method = '', path = '', body = ''] = /^(\S+) (\S+) ?(.*)$/.exec(request) ?? []
       const url = path.startsWith('/!') ? `/${path.slice(2)}` : `/contexts/.here${path}`

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 const schema = { schema: '"string"' }
 const topic = (name: string, ...associations: readonly object[]) => ({
@@ -10,7 +10,7 @@ const topic = (name: string, ...associations: readonly object[]) => ({
 })
 
 async function withSubject() {
-  const registry = registryInMemory()
+  const registry = createInMemoryRegistry()
   await registry.ask('POST /subjects/shared/versions', schema)
   return registry
 }
@@ -24,7 +24,7 @@ describe('associations', () => {
     expect(records.at(-1)?.key).toBe(
       '{"keytype":"ASSOC","tenant":"default","resourceName":"bills","resourceNamespace":"c1","resourceType":"topic","associationType":"value","subject":"shared","magic":0}',
     )
-    const { ask } = registryInMemory(records)
+    const { ask } = createInMemoryRegistry(records)
     const found = async (path: string) =>
       ((await ask(`GET /associations/${path}`)) as Record<string, string>[]).map(
         it => `${it['resourceName']} ${it['associationType']}`,
@@ -40,7 +40,7 @@ describe('associations', () => {
   })
 
   it('with schemas get subjects of their own, are frozen, and delete those subjects when they are deleted', async () => {
-    const { ask, records } = registryInMemory()
+    const { ask, records } = createInMemoryRegistry()
     const request = topic('orders', { associationType: 'key', schema }, { schema: { schema: '"long"' } })
     expect([await ask('POST /associations?dryRun=true', request), records]).toEqual([
       { ...request, resourceType: 'topic', associations: undefined },

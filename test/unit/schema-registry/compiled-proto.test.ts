@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 import { compileProto } from '../../../src-main/formats/compatibility/protobuf/compiled-proto.ts'
 import { decompileProto } from '../../../src-main/formats/decoders/protobuf/proto-descriptor.ts'
 import { readProtobuf, parseRegisteredMessages } from '../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
@@ -96,7 +96,7 @@ message Item {
 })
 
 it('responds to a client that sends a compiled schema in that form, and stores the text', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   const text = 'syntax = "proto3";\nmessage Order { string id = 1; }'
   const compiled = { schemaType: 'PROTOBUF', schema: compileProto(text, []) }
   const asText = { schema: expect.stringContaining('message Order') }
@@ -109,7 +109,7 @@ it('responds to a client that sends a compiled schema in that form, and stores t
 const withMap = 'syntax = "proto3"; message Order { map<string, int32> tags = 1; message Line { string sku = 1; } }'
 
 it('keeps the entry of a map beside nested messages, and still finds the source of a descriptor', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   const descriptor = { schemaType: 'PROTOBUF', schema: compileProto(withMap, []) }
   await ask('POST /subjects/orders/versions', { ...descriptor, schema: withMap })
   expect(await ask('POST /subjects/orders', descriptor)).toMatchObject({ id: 1 })
@@ -120,7 +120,7 @@ it('keeps the entry of a map beside nested messages, and still finds the source 
 })
 
 it('normalizes entry messages in a text to maps, because Java’s indexes then skip them', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   const text = { schemaType: 'PROTOBUF', schema: decompileProto(compileProto(withMap, [])) }
   const stored = { id: 1, schema: expect.stringContaining('map<string, int32> tags') }
   expect(await ask('POST /subjects/orders/versions?normalize=true', text)).toMatchObject(stored)
@@ -130,7 +130,7 @@ it('normalizes entry messages in a text to maps, because Java’s indexes then s
 it.each(['', '?normalize=true'])('keeps the keywords of edition 2024 %s', async query => {
   // Compiled by protoc.
   const schema = 'CgdlLnByb3RvEgFhIhwKAU0aBQoBTlgCIg4KAUUSBwoDRV9BEAAwAlgBYghlZGl0aW9uc3DpB3oHby5wcm90bw=='
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   await ask(`POST /subjects/e/versions${query}`, { schemaType: 'PROTOBUF', schema })
   const stored = ((await ask('GET /schemas/ids/1')) as { schema: string }).schema
   expect(stored).toContain('import option "o.proto";')

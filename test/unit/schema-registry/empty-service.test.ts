@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { createEmptyService } from '../../../src-main/schema-registry/registry-connection.ts'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 /** A registry whose topic is not there yet. */
 function emptyRegistry() {
-  const real = registryInMemory()
+  const real = createInMemoryRegistry()
   let hasTopic = false
   let opened = 0
   const { log, router } = createEmptyService({

@@ -5,7 +5,7 @@ import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import { IdLedger } from '../../../src-main/schema-registry/storage/id-ledger.ts'
 import type { RegistryRecord } from '../../../src-main/schema-registry/storage/records.ts'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 function createPath(): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -17,7 +17,7 @@ const createRecord = (name: string, type = 'long') => JSON.stringify({ type: 're
 
 /** A registry that starts on a topic with these records, as after a restore. */
 function start(path: string, records: readonly RegistryRecord[] = []) {
-  const registry = registryInMemory([...records], new IdLedger(path))
+  const registry = createInMemoryRegistry([...records], new IdLedger(path))
   const register = async (subject: string, schema: string, more = {}) =>
     ((await registry.ask(`POST /subjects/${subject}/versions`, { schema, ...more })) as { id: number }).id
   return { ...registry, register }
@@ -103,7 +103,7 @@ it.each(['{"format":2}\n', '{"format":2,"highestIds":[]}\n'])(
     const path = createPath()
     writeFileSync(path, text)
     const warnings: string[] = []
-    const { ask } = registryInMemory(earlier.records, new IdLedger(path, problem => void warnings.push(problem)))
+    const { ask } = createInMemoryRegistry(earlier.records, new IdLedger(path, problem => void warnings.push(problem)))
     expect(warnings).toEqual([expect.stringContaining(`${path} is from a later release`)])
     expect(await ask('POST /subjects/B/versions', { schema: createRecord('B') })).toBe(42205)
     expect(await ask('POST /subjects/B/versions', { schema: createRecord('A') })).toMatchObject({ id: 1 })

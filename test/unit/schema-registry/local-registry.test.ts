@@ -7,8 +7,8 @@ import type { LocalClusterView } from '../../../src-main/contract/views/local-cl
 import { openLocalRegistry, openLocalRegistryAt } from '../../../src-main/app/local-registry.ts'
 // The registry imports this on first use, which would count against the time limit of a test.
 import '../../../src-main/schema-registry/registry-connection.ts'
-import { freePortRun } from '../../helpers/free-ports.ts'
-import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { freePortRun } from '../../helpers/system/free-ports.ts'
+import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 
 const stopped: LocalClusterView = {
   state: 'stopped',

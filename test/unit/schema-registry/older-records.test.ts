@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 const record = (subject: string, value: object) => ({
   key: JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 }),
@@ -19,7 +19,7 @@ const records = [
 ]
 
 it('opens the schemas of earlier releases unchanged, and finds them by their ids and the GUIDs issued back then', async () => {
-  const { ask } = registryInMemory(records)
+  const { ask } = createInMemoryRegistry(records)
   expect(await ask('GET /schemas/ids/4')).toMatchObject({ schema: proto })
   expect(await ask('GET /schemas/guids/b0abf1c6-28fe-8397-a260-b0181e34fc77')).toMatchObject({ schema: proto })
   expect(await ask('GET /schemas/guids/145a4839-0452-8761-8681-1af457d273fa')).toMatchObject({ schema: '"string"' })
@@ -28,7 +28,7 @@ it('opens the schemas of earlier releases unchanged, and finds them by their ids
 })
 
 it('gives them their ids when they are registered again, in another layout too', async () => {
-  const { ask, records: all } = registryInMemory([...records])
+  const { ask, records: all } = createInMemoryRegistry([...records])
   const again = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Order { string id = 1; /* on the invoice */ }' }
   expect(await ask('POST /subjects/order-value/versions', again)).toMatchObject({ id: 4, version: 1 })
   expect(await ask('POST /subjects/order-value', again)).toMatchObject({ id: 4 })
@@ -37,7 +37,7 @@ it('gives them their ids when they are registered again, in another layout too',
 })
 
 it('compares new schemas with old ones that break current rules', async () => {
-  const { ask } = registryInMemory([...records])
+  const { ask } = createInMemoryRegistry([...records])
   const next = { schema: '{"type":"record","name":"R","aliases":["Gr"],"fields":[{"name":"a","type":"int"}]}' }
   expect(await ask('POST /subjects/name-value/versions', next)).toBe(40901)
   await ask('PUT /config/name-value', { compatibility: 'NONE' })

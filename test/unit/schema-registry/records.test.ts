@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 /** As Confluent's registry wrote them, with the members in its order. */
 const confluent = [
@@ -23,7 +23,7 @@ it('reads what Confluent’s registry wrote, and ignores what it does not know',
     { key: '\u0000\u0001', value: 'x' },
     { key: '{"keytype":"SCHEMA","subject":"orders-value","version":1,"magic":1}', value: 'damaged' },
   ]
-  const { ask } = registryInMemory([...confluent, ...unknown])
+  const { ask } = createInMemoryRegistry([...confluent, ...unknown])
   expect(await ask('GET /subjects')).toEqual(['orders-value'])
   expect(await ask('GET /schemas/ids/4')).toMatchObject({ schema: '"string"' })
   expect(await ask('GET /schemas/ids/5')).toMatchObject({ schemaType: 'JSON', schema: '{}' })
@@ -32,7 +32,7 @@ it('reads what Confluent’s registry wrote, and ignores what it does not know',
 })
 
 it('writes records that Confluent’s registry can read', async () => {
-  const { ask, records } = registryInMemory()
+  const { ask, records } = createInMemoryRegistry()
   await ask('POST /subjects/orders-value/versions', { schema: '"string"' })
   await ask('PUT /config', { compatibility: 'NONE' })
   await ask('PUT /mode/orders-value', { mode: 'READWRITE' })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 const avro = (...fields: object[]) => ({ schema: JSON.stringify({ type: 'record', name: 'Order', fields }) })
 const id = { name: 'id', type: 'long' }
@@ -9,7 +9,7 @@ const versions = '/subjects/orders-value/versions'
 
 describe('registering', () => {
   it('gives a schema the same id in all subjects, and one version in each', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     expect(await ask(`POST ${versions}`, avro(id))).toMatchObject({ id: 1 })
     expect(await ask(`POST ${versions}`, avro(id, note))).toMatchObject({ id: 2 })
     expect(await ask('POST /subjects/copy-value/versions', avro(id, note))).toMatchObject({ id: 2 })
@@ -25,7 +25,7 @@ describe('registering', () => {
   })
 
   it('rejects a schema that is incompatible at the level of the subject, and can check one without registering it', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     await ask(`POST ${versions}`, avro(id))
     expect(await ask(`POST ${versions}`, avro(id, total))).toBe(40901)
     const result = await ask(`POST /compatibility${versions}/latest?verbose=true`, avro(id, total))
@@ -50,11 +50,11 @@ describe('registering', () => {
     ['"string"', 'XML'],
     [JSON.stringify('x'.repeat(1_100_000)), 'AVRO'],
   ])('rejects %.40s as %s', async (schema, schemaType) => {
-    expect(await registryInMemory().ask(`POST ${versions}`, { schema, schemaType })).toBe(42201)
+    expect(await createInMemoryRegistry().ask(`POST ${versions}`, { schema, schemaType })).toBe(42201)
   })
 
   it('resolves references, and rejects to delete schemas that others refer to', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     const item = { schema: '{"type":"record","name":"Item","namespace":"shop","fields":[]}' }
     await ask('POST /subjects/item/versions', item)
     const references = [{ name: 'shop.Item', subject: 'item', version: 1 }]
@@ -67,7 +67,7 @@ describe('registering', () => {
   })
 
   it('normalizes when asked to', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     const [first, second] = ['{"type":"string","maxLength":3}', '{"maxLength":3,"type":"string"}']
     await ask(`POST ${versions}`, { schema: first, schemaType: 'JSON' })
     expect(await ask('POST /subjects/orders-value', { schema: second, schemaType: 'JSON' })).toBe(40403)
@@ -80,7 +80,7 @@ describe('registering', () => {
 
 describe('deleting', () => {
   it('takes two steps, and never reuses an id', async () => {
-    const { ask, records } = registryInMemory()
+    const { ask, records } = createInMemoryRegistry()
     await ask(`POST ${versions}`, avro(id))
     await ask(`POST ${versions}`, avro(id, note))
     expect(await ask(`DELETE ${versions}/2?permanent=true`)).toBe(40407)
@@ -101,14 +101,14 @@ describe('deleting', () => {
 
     // Compaction leaves the newest record of each key.
     const compacted = [...new Map(records.map(record => [record.key, record])).values()].filter(it => it.value !== null)
-    const restarted = registryInMemory(compacted)
+    const restarted = createInMemoryRegistry(compacted)
     expect(await restarted.ask(`POST ${versions}`, avro(total))).toMatchObject({ id: 3 })
   })
 })
 
 describe('modes and levels', () => {
   it('are those of the subject, otherwise the global ones', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     expect(await ask('GET /config')).toEqual({ compatibilityLevel: 'BACKWARD' })
     expect(await ask('GET /config/orders-value')).toBe(40408)
     expect(await ask('GET /config/orders-value?defaultToGlobal=true')).toEqual({ compatibilityLevel: 'BACKWARD' })
@@ -125,7 +125,7 @@ describe('modes and levels', () => {
   })
 
   it('import mode accepts the ids and versions of another registry', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     expect(await ask(`POST ${versions}`, { ...avro(id), id: 77 })).toBe(42205)
     await ask('PUT /mode', { mode: 'IMPORT' })
     expect(await ask(`POST ${versions}`, avro(id))).toBe(42205)
@@ -138,7 +138,7 @@ describe('modes and levels', () => {
 })
 
 it('counts ids separately in each context, which a path or a subject names', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   await ask(`POST ${versions}`, avro(id))
   expect(await ask(`POST /contexts/.shop${versions}`, avro(note))).toMatchObject({ id: 1 })
   expect(await ask('GET /subjects')).toEqual([':.shop:orders-value', 'orders-value'])
@@ -151,7 +151,7 @@ it('counts ids separately in each context, which a path or a subject names', asy
 })
 
 it('responds to unknown paths, methods and versions as every registry does', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   await ask(`POST ${versions}`, avro(id))
   expect(await ask('GET /nothing')).toBe(404)
   expect(await ask('PATCH /subjects')).toBe(405)
@@ -163,7 +163,7 @@ it('responds to unknown paths, methods and versions as every registry does', asy
 })
 
 it('finds subjects with any name', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   for (const subject of ['..', 'a/b', 'a?b&c=%', 'größe'])
     expect(await ask(`POST /subjects/${encodeURIComponent(subject).replaceAll('.', '%2E')}/versions`, avro(id))).toMatchObject({
       id: 1,
@@ -173,12 +173,12 @@ it('finds subjects with any name', async () => {
 })
 
 it('finds a schema by its GUID, which is the same in every registry and context', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   const { guid } = (await ask(`POST ${versions}`, avro(id))) as { guid: string }
   expect(guid).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/)
   await ask('POST /contexts/.shop/subjects/first/versions', avro(note))
   expect(await ask('POST /contexts/.shop/subjects/orders-value/versions', avro(id))).toMatchObject({ id: 2, version: 1, guid })
-  expect(await registryInMemory().ask(`POST ${versions}`, avro(id))).toMatchObject({ guid })
+  expect(await createInMemoryRegistry().ask(`POST ${versions}`, avro(id))).toMatchObject({ guid })
   expect(await ask(`GET /schemas/guids/${guid.toUpperCase()}`)).toMatchObject({ guid, ...avro(id) })
   expect(await ask(`GET /schemas/guids/${guid}/ids`)).toEqual([
     { context: '.', id: 1 },
@@ -188,7 +188,7 @@ it('finds a schema by its GUID, which is the same in every registry and context'
 })
 
 it('keeps metadata and rules, and finds the newest version with some of the metadata', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   const ruleSet = { domainRules: [{ name: 'total', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'message.total > 0' }] }
   const metadata = (owner: string) => ({ metadata: { properties: { owner, stage: 'test' } } })
   await ask(`POST ${versions}`, { ...avro(id), ...metadata('Ada'), ruleSet })
@@ -201,7 +201,7 @@ it('keeps metadata and rules, and finds the newest version with some of the meta
 })
 
 it('serves the goals of the plug-ins for Maven and Gradle, as Confluent’s Java client sends them', async () => {
-  const { ask } = registryInMemory()
+  const { ask } = createInMemoryRegistry()
   const schema = { schema: '"int"' }
   const check = 'POST /compatibility/subjects/s/versions/latest?normalize=false&verbose=true'
   expect(await ask(check, schema)).toEqual({ is_compatible: true, messages: [] })

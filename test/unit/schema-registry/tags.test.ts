@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readSchema } from '../../../src-main/schema-registry/read-schema.ts'
 import { findTags, withTags, fieldEntity, recordEntity } from '../../../src-main/schema-registry/tags/schema-tags.ts'
-import { registryInMemory } from './registry-in-memory.ts'
+import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 
 const line = { type: 'record', name: 'Line', fields: [{ name: 'sku', type: 'string' }] }
 const lines = { name: 'lines', type: ['null', { type: 'array', items: line }] }
@@ -71,7 +71,7 @@ describe('requests about tags', () => {
   const tagged = { ...line, fields: [{ name: 'sku', type: 'string', 'confluent:tags': ['PII'] }] }
 
   it('make new versions, also back to an earlier text', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     await ask('POST /subjects/s/versions', { schema: JSON.stringify(line) })
     const second = await ask('POST /subjects/s/versions/1/tags', { tagsToAdd: personal, newVersion: 2 })
     expect(second).toMatchObject({
@@ -86,7 +86,7 @@ describe('requests about tags', () => {
   })
 
   it('come with a registration, and are propagated on request', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     await ask('POST /subjects/s/versions', { schema: JSON.stringify(line), schemaTagsToAdd: personal })
     const longer = { ...line, fields: [...line.fields, { name: 'count', type: 'int', default: 1 }] }
     await ask('POST /subjects/s/versions', { schema: JSON.stringify(longer), propagateSchemaTags: true })
@@ -94,7 +94,7 @@ describe('requests about tags', () => {
   })
 
   it('merge and remove rules', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     const rules = (...names: readonly string[]) => ({ domainRules: names.map(name => ({ name, type: 'CEL' })) })
     await ask('POST /subjects/s/versions', { schema: JSON.stringify(line), ruleSet: rules('a', 'b') })
     const next = await ask('POST /subjects/s/versions/1/tags', { rulesToMerge: rules('c'), rulesToRemove: ['a'] })
@@ -103,7 +103,7 @@ describe('requests about tags', () => {
   })
 
   it('are rejected for what does not exist', async () => {
-    const { ask } = registryInMemory()
+    const { ask } = createInMemoryRegistry()
     await ask('POST /subjects/s/versions', { schema: '"string"' })
     const bodies = [{ tagsToAdd: personal }, { tagsToAdd: [{ tags: 'PII' }] }, { newVersion: 5 }]
     expect(await Promise.all(bodies.map(body => ask('POST /subjects/s/versions/1/tags', body)))).toEqual([42201, 400, 42201])

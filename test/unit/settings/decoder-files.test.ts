@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { openDecoderFiles } from '../../../src-main/settings/decoder-files.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 it('keeps the custom decoders of all running instances, each under a unique name', () => {
   const folder = newDataFolder()

@@ -11,7 +11,7 @@ import { projectProperties, projectRanges } from '../../../src-main/settings/pro
 import { parseDescription, readProject } from '../../../src-main/settings/project/read-project.ts'
 import { changeSaved } from '../../../src-main/settings/saved-changes.ts'
 import { parseSaved } from '../../../src-main/settings/saved-format.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 function createProject(files: Readonly<Record<string, string>> = {}) {
   const folder = newDataFolder()

@@ -6,7 +6,7 @@ import { previewConnectionsFile } from '../../../src-main/connections/sharing/co
 import { openDesktopSession } from '../../../src-main/desktop/desktop-session.ts'
 import { inspectProjectData } from '../../../src-main/settings/project/project-data.ts'
 import { locateWorkspace } from '../../../src-main/settings/workspace-files.ts'
-import { copyReleasedAppFiles } from '../../helpers/released-app-files.ts'
+import { copyReleasedAppFiles } from '../../helpers/releases/released-app-files.ts'
 
 let folder: string
 let results: Record<'throttles' | 'connections' | 'desktop', object>

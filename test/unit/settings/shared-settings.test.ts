@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { registryPorts } from '../../../src-main/settings/registry-ports.ts'
 import { parseSavedProfiles } from '../../../src-main/settings/settings-files.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'
-import { projectFolder } from '../../helpers/serve-process.ts'
+import { projectFolder } from '../../helpers/app/serve-process.ts'
 
 function newPath(): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-unit-'))

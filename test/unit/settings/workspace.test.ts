@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { openDesktopSession } from '../../../src-main/desktop/desktop-session.ts'
 import { locateWorkspace } from '../../../src-main/settings/workspace-files.ts'
 import { openWorkspace } from '../../../src-main/settings/workspace.ts'
-import { newDataFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 
 function setUp(files: Record<string, string> = {}) {
   const data = newDataFolder()

@@ -4,7 +4,7 @@ import { build, type Plugin } from 'vite'
 import { expect, it } from 'vitest'
 import { trackInputs } from '../../../packaging/build-plugins.ts'
 import { BuildStamp } from '../../../src-main/setup/build-stamp.mjs'
-import { createProject } from '../../helpers/fake-project.ts'
+import { createProject } from '../../helpers/fakes/fake-project.ts'
 
 const files = {
   'ui/index.html': '<link rel="icon" href="../icon.svg"><script type="module" src="./main.ts"></script>',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { isInstallationComplete, type LockedPackage } from '../../../src-main/setup/installed-packages.mjs'
 import { projectFolder } from '../../../src-main/setup/steps.mjs'
-import { createProject } from '../../helpers/fake-project.ts'
+import { createProject } from '../../helpers/fakes/fake-project.ts'
 
 type Packages = Record<string, LockedPackage | undefined>
 

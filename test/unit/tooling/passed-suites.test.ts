@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { createProject } from '../../helpers/fake-project.ts'
+import { createProject } from '../../helpers/fakes/fake-project.ts'
 import { PassedSuites } from '../../setup/passed-suites.mjs'
 
 it('resumes after the suites whose last run passed, until a run starts afresh', () => {

@@ -17,7 +17,7 @@ import { buildInjectedError } from '../../../broker-core/traffic/faults/error-re
 import { FaultList } from '../../../broker-core/traffic/faults/fault-list.ts'
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
 import { RequestFaults } from '../../../broker-core/traffic/faults/request-faults.ts'
-import { sampleCases } from '../../helpers/bulk.ts'
+import { sampleCases } from '../../helpers/project/bulk.ts'
 
 function setUp() {
   let nowMs = 0

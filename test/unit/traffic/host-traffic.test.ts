@@ -4,12 +4,12 @@ import { initProducerId } from '../../../broker-core/kafka/protocol/messages/22-
 import { runTrafficQuery } from '../../../broker-core/traffic/traffic.ts'
 import type { BrokerHandle, RunBroker } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
 import { createHostTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
-import { playedTraffic } from '../../helpers/played-traffic.ts'
+import { createFakeTraffic } from '../../helpers/fakes/fake-traffic.ts'
 
 /** Fake brokers that only track traffic. Each has seen one request from each of its clients. */
 function fakeHost() {
-  const clock = playedTraffic()
-  let next = playedTraffic()
+  const clock = createFakeTraffic()
+  let next = createFakeTraffic()
   const run: RunBroker = () => {
     const { traffic } = next
     const handle: Partial<BrokerHandle> = {
@@ -21,7 +21,7 @@ function fakeHost() {
   }
   const host = createHostTraffic(run, clock.nowMs)
   function start(brokerId: number, clients: number) {
-    const played = (next = playedTraffic())
+    const played = (next = createFakeTraffic())
     const request = (clientId: string) => played.connect(clientId).ask(metadata, 9, {})()
     for (let index = 0; index < clients; index += 1) request(`${brokerId}-${index}`)
     const ignore = () => undefined

@@ -28,18 +28,18 @@ import { decodeFields } from '../../../broker-core/traffic/recording/fields.ts'
 import { recordedBytesMax } from '../../../broker-core/traffic/recording/recorded-request.ts'
 import { Ring } from '../../../broker-core/traffic/recording/ring.ts'
 import { mayHaveSecrets } from '../../../broker-core/traffic/recording/secrets.ts'
-import { createTopology } from '../../helpers/streams-member.ts'
+import { createTopology } from '../../helpers/clients/streams-member.ts'
 import { summarizeRequest } from '../../../broker-core/traffic/recording/summary.ts'
 import { leaseMs, recordedAtOnce, recordedPerSecond } from '../../../broker-core/traffic/recording/watcher.ts'
 import { RequestBuffer } from '../../../src-main/monitoring/requests/request-monitor.ts'
-import { batchOf, text } from '../../helpers/broker-conversation.ts'
-import { playedTraffic } from '../../helpers/played-traffic.ts'
-import { requestContent } from '../../protocol/frame-content.ts'
-import { emptyFrames, recordedFrames } from '../../protocol/frame-samples.ts'
+import { batchOf, text } from '../../helpers/clients/broker-requests.ts'
+import { createFakeTraffic } from '../../helpers/fakes/fake-traffic.ts'
+import { requestContent } from '../../helpers/data/frame-content.ts'
+import { emptyFrames, recordedFrames } from '../../helpers/data/frame-samples.ts'
 
 /** A recording listener that responds to every API with whatever the test provides. */
 function listener() {
-  const { traffic, pass } = playedTraffic()
+  const { traffic, pass } = createFakeTraffic()
   const state = { answer: (): unknown => undefined, awaitsToken: false, connections: 0 }
   const handlers = allApis.map(
     (api): Handler => ({ api: api === envelope ? { ...api, listeners: ['broker'] } : api, handle: () => state.answer() }),

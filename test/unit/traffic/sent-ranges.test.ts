@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { visitSentRanges } from '../../../broker-core/traffic/record-history/sent-ranges.ts'
-import { batchAt } from '../../helpers/made-slice.ts'
+import { batchAt } from '../../helpers/data/slices.ts'
 
 const first = batchAt(0, ['a', 'b', 'c'])
 const second = batchAt(3, ['d'])

@@ -15,11 +15,11 @@ import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/message
 import { syncGroup } from '../../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
 import { doctorFindings } from '../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { type PlayedConnection, playedTraffic } from '../../helpers/played-traffic.ts'
+import { type FakeConnection, createFakeTraffic } from '../../helpers/fakes/fake-traffic.ts'
 
 const member = { groupId: 'billing', memberId: 'm-1' }
 
-function join(connection: PlayedConnection, partitions: number[]): void {
+function join(connection: FakeConnection, partitions: number[]): void {
   const metadata = encodeVersioned(consumerProtocolSubscription, 0, {
     ...consumerProtocolSubscription.body.zero,
     topics: ['orders'],
@@ -32,7 +32,7 @@ function join(connection: PlayedConnection, partitions: number[]): void {
 
 describe('clients', () => {
   it('are distinguished by their library, and do not include other brokers', () => {
-    const { connect, traffic } = playedTraffic()
+    const { connect, traffic } = createFakeTraffic()
     for (const software of ['librdkafka', 'librdkafka', 'apache-kafka-java']) connect('app', software).ask(metadata, 9, {})()
     connect('broker-2-fetcher-0').ask(metadata, 9, {})()
     const seen = traffic.activity('all').clients.map(it => [it.clientId, it.software?.name, it.connections])
@@ -43,7 +43,7 @@ describe('clients', () => {
   })
 
   it('record how their connections were closed', () => {
-    const { connect, traffic } = playedTraffic()
+    const { connect, traffic } = createFakeTraffic()
     const [waits, idle, refused] = [connect('app'), connect('app'), connect('app')]
     waits.ask(metadata, 9, {})
     for (const connection of [idle, refused]) connection.ask(metadata, 9, {})()
@@ -61,7 +61,7 @@ describe('clients', () => {
   })
 
   it('stay bounded when each connection has a new client id, and an active one is not evicted', () => {
-    const { connect, pass, traffic } = playedTraffic()
+    const { connect, pass, traffic } = createFakeTraffic()
     const steady = connect('steady')
     for (let index = 0; index < 3_000; index++) {
       pass(1)
@@ -77,7 +77,7 @@ describe('clients', () => {
   })
 
   it('keep their open connections when the activity is reset', () => {
-    const { connect, traffic } = playedTraffic()
+    const { connect, traffic } = createFakeTraffic()
     const connection = connect('app', 'librdkafka')
     for (let count = 0; count < 3; count++) connection.ask(metadata, 9, {})()
     traffic.forget()
@@ -91,7 +91,7 @@ describe('clients', () => {
 
 describe('a member', () => {
   it('that was evicted no longer counts as evicted after a reset', () => {
-    const { connect, traffic } = playedTraffic()
+    const { connect, traffic } = createFakeTraffic()
     const connection = connect('app')
     for (let index = 0; index <= 10_000; index++) connection.ask(heartbeat, 3, { ...member, memberId: `m-${index}` })()
     expect(traffic.activity('all').forgotten).toBeGreaterThan(0)
@@ -100,7 +100,7 @@ describe('a member', () => {
   })
 
   it('owns each partition from its assignment, not from the last rebalance', () => {
-    const { connect, nowMs, pass, traffic } = playedTraffic()
+    const { connect, nowMs, pass, traffic } = createFakeTraffic()
     const [connection, startMs] = [connect('app'), nowMs()]
     join(connection, [0])
     pass(40_000)
@@ -113,7 +113,7 @@ describe('a member', () => {
   })
 
   it('is lost when its connection closes, unless it has left or reconnected', () => {
-    const { connect, nowMs, traffic } = playedTraffic()
+    const { connect, nowMs, traffic } = createFakeTraffic()
     const [first, second] = [connect('app'), connect('app')]
     join(first, [0])
     first.close()
@@ -128,7 +128,7 @@ describe('a member', () => {
   })
 
   it.each(['move', 'heartbeat', 'commit'])('is not lost while it looks for its coordinator after a %s', cause => {
-    const { connect, traffic } = playedTraffic()
+    const { connect, traffic } = createFakeTraffic()
     const first = connect('app')
     join(first, [0])
     const unavailable = { errorCode: errorCode('COORDINATOR_NOT_AVAILABLE') }
@@ -146,7 +146,7 @@ describe('a member', () => {
   })
 
   it('is lost in the same way in a share group', () => {
-    const { connect, traffic } = playedTraffic()
+    const { connect, traffic } = createFakeTraffic()
     const worker = connect('app')
     const queue = { groupId: 'queue', rackId: null, subscribedTopicNames: ['orders'] }
     for (const memberId of ['stays', 'leaves']) worker.ask(shareGroupHeartbeat, 1, { ...queue, memberId, memberEpoch: 0 })()
@@ -156,7 +156,7 @@ describe('a member', () => {
   })
 
   it('shows how long it was silent when it comes back too late', () => {
-    const { connect, nowMs, pass, traffic } = playedTraffic()
+    const { connect, nowMs, pass, traffic } = createFakeTraffic()
     const connection = connect('app')
     join(connection, [0])
     pass(50_000)
@@ -167,7 +167,7 @@ describe('a member', () => {
   })
 
   it('keeps its settings when another broker becomes its coordinator', () => {
-    const [before, after] = [playedTraffic(), playedTraffic()]
+    const [before, after] = [createFakeTraffic(), createFakeTraffic()]
     join(before.connect('app'), [0])
     after.pass(3_000)
     after.connect('app').ask(heartbeat, 3, member)()
@@ -176,7 +176,7 @@ describe('a member', () => {
   })
 
   it('has a commit interval, which stays known between rare commits', () => {
-    const { connect, pass, traffic } = playedTraffic()
+    const { connect, pass, traffic } = createFakeTraffic()
     const connection = connect('app')
     for (const pauseMs of [60_000, 10, 60_000, 55_000]) {
       connection.ask(offsetCommit, 7, member)()
@@ -210,7 +210,7 @@ describe('a position', () => {
   const given = { responses: [{ ...named, partitions: [records] }] }
 
   it('advances with delivered records, and a seek does not count as consuming', () => {
-    const { connect, traffic } = playedTraffic({ [topicId]: 'orders' })
+    const { connect, traffic } = createFakeTraffic({ [topicId]: 'orders' })
     const connection = connect('app')
     connection.ask(fetch, 13, asking(0, -1))(given)
     connection.ask(fetch, 13, asking(5, -1))()
@@ -222,7 +222,7 @@ describe('a position', () => {
   })
 
   it('counts as fetched by every request of its fetch session, until it is removed from the session', () => {
-    const { connect, nowMs, pass, traffic } = playedTraffic({ [topicId]: 'orders' })
+    const { connect, nowMs, pass, traffic } = createFakeTraffic({ [topicId]: 'orders' })
     const connection = connect('app')
     const askedAgoMs = () => nowMs() - (traffic.activity('recent').consumed[0]?.positions[0]?.requestedMs ?? 0)
     connection.ask(fetch, 13, asking(0, 0))()

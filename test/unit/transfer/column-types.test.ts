@@ -6,7 +6,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { WriteCheck } from '../../../src-main/records/produce/write-check/write-check.ts'
 import { emptyParseOptions, openCheckedFile } from '../../../src-main/transfer/import/open-record-file.ts'
 import { validateRecords } from '../../../src-main/transfer/import/record-file.ts'
-import { mockRegistry } from '../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../helpers/fakes/mock-registry.ts'
 import { inferTopLevelTypes } from '../../../src-main/formats/fields/field-types.ts'
 import { readText } from './imported-text.ts'
 

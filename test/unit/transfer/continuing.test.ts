@@ -13,10 +13,10 @@ import type { ImportPosition, TransferProgress } from '../../../src-main/contrac
 import { importRecords } from '../../../src-main/transfer/import/import.ts'
 import { countWrittenRecords } from '../../../src-main/transfer/arrived-records.ts'
 import { openWriter } from '../../../src-main/transfer/record-writer.ts'
-import { scriptedCluster } from '../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../client/scripted-log.ts'
-import { env } from '../kafka/wire/loopback.ts'
-import { openEmptyCheck } from '../../helpers/write-check.ts'
+import { env } from '../../helpers/system/loopback.ts'
+import { openEmptyCheck } from '../../helpers/app/write-check.ts'
 
 const decoder = new TextDecoder()
 

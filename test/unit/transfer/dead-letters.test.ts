@@ -10,23 +10,23 @@ import {
   bytesOf,
   expectedReadings,
   failingOrder,
-  letterTopics,
+  deadLetterTopics,
   readingOf,
-  recordedLetters,
-  springLetters,
-} from '../../helpers/recorded-dead-letters.ts'
+  readRecordedDeadLetters,
+  createSpringDeadLetters,
+} from '../../helpers/data/recorded-dead-letters.ts'
 
 describe('headers', () => {
-  const recorded = recordedLetters()
+  const recorded = readRecordedDeadLetters()
 
-  it.each(letterTopics)('parses the recorded dead-letter record of %s', topic => {
+  it.each(deadLetterTopics)('parses the recorded dead-letter record of %s', topic => {
     expect(readingOf(recorded[topic])).toEqual(expectedReadings[topic])
   })
 
   it('ignores an ordinary record', () => expect(parseDeadLetter(failingOrder.headers)).toBeUndefined())
 
   it('reads offsets beyond 32 bits', () => {
-    const [letter] = springLetters([{ topic: 'a', partition: 258, offset: 2 ** 40 + 200 }])
+    const [letter] = createSpringDeadLetters([{ topic: 'a', partition: 258, offset: 2 ** 40 + 200 }])
     expect(readingOf(letter)?.origin).toEqual({ topic: 'a', partition: 258, offset: 2 ** 40 + 200 })
   })
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { openUiFiles } from '../../../src-main/transfer/ui-files.ts'
-import { linkToFile } from '../../helpers/platform.ts'
+import { linkToFile } from '../../helpers/system/platform.ts'
 
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

@@ -22,9 +22,9 @@ import { CursorRecord } from '../../../src-main/records/search/cursor-record.ts'
 import { searchBatch } from '../records/search/search-batch.ts'
 import { createAutomaticField } from '../../../src-renderer/features/messages/grid/columns/automatic-fields.ts'
 import { messageColumns } from '../../../src-renderer/features/messages/grid/columns/columns.tsx'
-import { scriptedCluster } from '../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../client/scripted-log.ts'
-import { env } from '../kafka/wire/loopback.ts'
+import { env } from '../../helpers/system/loopback.ts'
 import { readText } from './imported-text.ts'
 
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })

@@ -1,8 +1,8 @@
 import { standardAuthorizer } from '../../../../broker-core/kafka/model/broker-configs/restricted.ts'
-import { startApacheKafka } from '../../../helpers/apache-kafka.ts'
-import { freePorts } from '../../../helpers/free-ports.ts'
-import { startCluster } from '../../../helpers/in-process-cluster.ts'
-import { jarFolder } from '../kafka-jars.mjs'
+import { startApacheKafka } from '../../../helpers/clusters/apache-kafka.ts'
+import { freePorts } from '../../../helpers/system/free-ports.ts'
+import { startCluster } from '../../../helpers/clusters/in-process-cluster.ts'
+import { jarFolder } from '../../../helpers/clients/kafka-jars.mjs'
 
 /** Two brokers. Only the first is a controller, because a quorum of two would not survive the loss of a broker. */
 export interface Cluster {

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { fetchJars } from '../kafka-jars.mjs'
+import { fetchJars } from '../../../helpers/clients/kafka-jars.mjs'
 
 const run = promisify(execFile)
 /** The package with its serializers. */

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
-import { dummyAwsKeys } from '../../../helpers/serializers/row-topics.ts'
-import { type Library, order, type Row, type SerializedRecord, tableFolder } from '../../../helpers/serializers/table.ts'
-import { fetchJars } from '../kafka-jars.mjs'
+import { dummyAwsKeys } from '../../../helpers/checks/serializers/row-topics.ts'
+import { type Library, order, type Row, type SerializedRecord, tableFolder } from '../../../helpers/checks/serializers/table.ts'
+import { fetchJars } from '../../../helpers/clients/kafka-jars.mjs'
 import { fetchSpringJars, installPythonClient } from './libraries.ts'
 
 export interface Serdes {

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** A member of a share group. See test/helpers/share-workers.ts. */
+/** A member of a share group. See test/helpers/checks/share-workers.ts. */
 public class ShareWorker {
   /** The consumer returns a renewed record once more, without a new delivery. */
   private static final Set<Long> renewed = new HashSet<>();

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { listOffsets } from '../../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
 import { fetchResetPartitions, planResetRow } from '../../../../src-main/admin/groups/reset-plan.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 
 const partition = { topic: 'orders', partition: 0, committed: 50, startOffset: 10, endOffset: 100, atTime: undefined }
 

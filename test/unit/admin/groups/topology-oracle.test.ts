@@ -13,7 +13,7 @@ import {
   listEdges,
   recordingFile,
   type TopologyRecording,
-} from '../../../helpers/streams-topology.ts'
+} from '../../../helpers/data/streams-topology.ts'
 
 const recording = JSON.parse(brotliDecompressSync(readFileSync(recordingFile)).toString()) as TopologyRecording
 const activity = recording.activity as ClientActivity

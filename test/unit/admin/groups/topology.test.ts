@@ -7,7 +7,7 @@ import {
 } from '../../../../src-main/admin/groups/topology/inferred-topology.ts'
 import { readReportedTopology } from '../../../../src-main/admin/groups/topology/reported-topology.ts'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
-import { createTopology } from '../../../helpers/streams-member.ts'
+import { createTopology } from '../../../helpers/clients/streams-member.ts'
 
 /** Written by Kafka Streams 4.4. Its `Topology.describe()` had the sources that the first test expects. */
 const recorded = Buffer.from(

@@ -2,9 +2,9 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { TransactionStep } from '../../../../src-main/contract/views/transactions.ts'
 import { fetchTransactionBatches } from '../../../../src-main/admin/transactions/transaction-batches.ts'
 import { watchTransactionSteps } from '../../../../src-main/admin/transactions/transaction-steps.ts'
-import { openDirectoryCalls } from '../../../helpers/directory-calls.ts'
-import { dumpedFiles, recordedDump, valuesIn } from '../../../helpers/kafka-dump.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { openDirectoryCalls } from '../../../helpers/app/directory-calls.ts'
+import { dumpedFiles, recordedDump, valuesIn } from '../../../helpers/clients/kafka-dump.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 
 /** Kafka's numbers for the states of a transaction. */
 const states = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']

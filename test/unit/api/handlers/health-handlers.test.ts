@@ -5,7 +5,7 @@ import { noMetadata } from '../../../../broker-core/client/metadata/cluster-meta
 import type { ConnectionHealth } from '../../../../src-main/contract/views/cluster.ts'
 import { healthHandlers } from '../../../../src-main/api/handlers/health-handlers.ts'
 import { nodeTimers } from '../../../../broker-core/kafka/env/node/timers.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 
 const brokers = new Map([[1, { nodeId: 1, host: 'a', port: 1, rack: null }]])
 const partition = {

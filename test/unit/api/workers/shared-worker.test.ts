@@ -8,7 +8,7 @@ import { decodeIfEncoded } from '../../../../src-main/contract/encoded-json.ts'
 import { createCrashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
 import { createSharedWorker } from '../../../../src-main/api/workers/shared-worker.ts'
 import { workerIdleMs, createWorkerStore } from '../../../../src-main/api/workers/worker-process.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 import { type FakeWorker, fakeWorkers, source } from './fake-worker.ts'
 
 const close = { session: 's' }

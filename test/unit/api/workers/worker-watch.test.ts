@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type WorkerLost, watchWorker } from '../../../../src-main/api/workers/worker-watch.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 import { FakeWorker } from './fake-worker.ts'
 
 const limits = { pingEveryMs: 500, stuckAfterMs: 3_000, startWithinMs: 30_000 }

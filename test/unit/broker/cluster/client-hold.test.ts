@@ -7,7 +7,7 @@ import {
 } from '../../../../broker-core/broker/cluster/listeners/client-hold.ts'
 import type { RequestOrigin } from '../../../../broker-core/broker/server/dispatch.ts'
 import type { Timers } from '../../../../broker-core/kafka/env/clock.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 
 const frameFrom = (clientId: string, apiKey = 18) =>
   Uint8Array.of(0, apiKey, 0, 0, 0, 0, 0, 1, 0, clientId.length, ...Buffer.from(clientId))

@@ -8,7 +8,7 @@ import { openStorage } from '../../../../broker-core/broker/cluster/open-storage
 import type { Env } from '../../../../broker-core/kafka/env/env.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
-import { testStorage, text } from '../storage/storage-env.ts'
+import { testStorage, text } from '../../../helpers/fakes/storage-env.ts'
 
 const config = brokerConfig(
   new Map([

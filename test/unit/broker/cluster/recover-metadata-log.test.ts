@@ -5,7 +5,7 @@ import { openRaftLog } from '../../../../broker-core/broker/metadata-log/raft-lo
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { readWhole, replaceWhole } from '../../../../broker-core/kafka/env/whole-file.ts'
 import { checkpointFileName, segmentFileName } from '../../../../broker-core/kafka/model/file-names.ts'
-import { seededFraction, SimulatedCrash, SimulatedDisk } from '../../../simulation/sim-disk.ts'
+import { seededFraction, SimulatedCrash, SimulatedDisk } from '../../../helpers/simulation/sim-disk.ts'
 
 const realEnv = nodeEnv({ logger: { write() {} } })
 const directory = 'metadata'

@@ -7,7 +7,7 @@ import type { MetadataView } from '../../../../broker-core/broker/controller/ima
 import { coordinatorTopics, defaultCoordinatorSettings } from '../../../../broker-core/broker/coordinator/coordinators.ts'
 import type { RequestOf, ResponseOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import { createTopics } from '../../../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { imageOf } from '../server/images.ts'
+import { imageOf } from '../../../helpers/data/metadata-images.ts'
 
 type Request = RequestOf<typeof createTopics>
 

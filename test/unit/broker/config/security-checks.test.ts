@@ -4,7 +4,7 @@ import { listenerSettings } from '../../../../broker-core/broker/config/listener
 import { tokenRulesOf } from '../../../../broker-core/broker/config/sign-in-config.ts'
 import { brokerConfigTable } from '../../../../broker-core/kafka/model/broker-config-table.ts'
 import { securedConfigs } from '../../../../broker-core/kafka/model/broker-configs/secured.ts'
-import { sampleCases } from '../../../helpers/bulk.ts'
+import { sampleCases } from '../../../helpers/project/bulk.ts'
 
 type Properties = Readonly<Record<string, string>>
 

@@ -9,7 +9,7 @@ import { endQuorumEpoch } from '../../../../broker-core/kafka/protocol/messages/
 import { fetchSnapshot } from '../../../../broker-core/kafka/protocol/messages/59-fetch-snapshot.ts'
 import { addRaftVoter } from '../../../../broker-core/kafka/protocol/messages/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../../../broker-core/kafka/protocol/messages/81-remove-raft-voter.ts'
-import { quorumWorld, type SimNode } from '../../../simulation/quorum/quorum-world.ts'
+import { quorumWorld, type SimNode } from '../../../helpers/simulation/quorum/quorum-world.ts'
 
 /** A quorum of three, formatted with its voters, whose leader has committed a record; and one of the others. */
 async function led(seed: number) {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { createRaftNode } from '../../../../broker-core/broker/consensus/node.ts'
 import { PeerFailure } from '../../../../broker-core/broker/consensus/ports.ts'
-import type { QuorumCode } from '../../../simulation/quorum/build-mutant.ts'
-import { quorumWorld } from '../../../simulation/quorum/quorum-world.ts'
+import type { QuorumCode } from '../../../helpers/simulation/quorum/build-mutant.ts'
+import { quorumWorld } from '../../../helpers/simulation/quorum/quorum-world.ts'
 
 /** A started quorum with a leader. */
 async function led(seed: number, voters = 3, observers = 0) {

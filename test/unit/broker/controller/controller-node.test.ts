@@ -14,9 +14,9 @@ import {
   type SnapshotLimits,
 } from '../../../../broker-core/broker/controller/metadata-loader.ts'
 import { nodeDigest } from '../../../../broker-core/kafka/env/node/security/digest.ts'
-import { memoryRaftDisk } from '../../../simulation/quorum/memory-raft-log.ts'
-import { createSimTime, simClock, simTimers } from '../../../simulation/sim-clock.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import { memoryRaftDisk } from '../../../helpers/simulation/quorum/memory-raft-log.ts'
+import { createSimTime, simClock, simTimers } from '../../../helpers/simulation/sim-clock.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 
 /** A quorum of one with a controller on top, in virtual time; `restart` keeps what is on the disk. */
 class Node {

@@ -22,7 +22,7 @@ import type { MetadataRecord, RecordFeature } from '../../../../broker-core/brok
 import { openSessions, type SessionBook } from '../../../../broker-core/broker/controller/sessions.ts'
 import { nodeDigest } from '../../../../broker-core/kafka/env/node/security/digest.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 
 export interface WorldOptions {
   readonly seed?: number

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type PlaceableBroker, placeReplicas } from '../../../../broker-core/broker/controller/placement.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 
 const broker = (brokerId: number, rack: string | null = null, fenced = false): PlaceableBroker => ({ brokerId, rack, fenced })
 

@@ -11,7 +11,7 @@ import { ConfigError } from '../../../../broker-core/broker/config/broker-config
 import { featureRecords, newClusterLevels } from '../../../../broker-core/broker/controller/feature-levels.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { snapshotFiles } from '../../../../broker-core/broker/metadata-log/raft-snapshot-files.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const env = nodeEnv({ logger: { write() {} } })
 

@@ -15,9 +15,9 @@ import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { controlRecordKey, controlTypes } from '../../../../broker-core/kafka/records/control-records.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
-import { projectFolder } from '../../../helpers/serve-process.ts'
-import { seededFraction, SimulatedCrash, SimulatedDisk, type Survival } from '../../../simulation/sim-disk.ts'
-import { readFromArchive } from '../../../helpers/archives.ts'
+import { projectFolder } from '../../../helpers/app/serve-process.ts'
+import { seededFraction, SimulatedCrash, SimulatedDisk, type Survival } from '../../../helpers/simulation/sim-disk.ts'
+import { readFromArchive } from '../../../helpers/system/archives.ts'
 
 const env = nodeEnv({ logger: { write() {} } })
 const segment = '00000000000000000000.log'

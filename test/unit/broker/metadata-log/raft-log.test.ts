@@ -7,7 +7,7 @@ import { openRaftLog } from '../../../../broker-core/broker/metadata-log/raft-lo
 import { uuidText } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
 import type { RaftLog } from '../../../../broker-core/broker/consensus/ports.ts'
 import { voterKeys as voterKeysOf, voterSet } from '../../../../broker-core/broker/consensus/voter-set.ts'
-import { seededFraction, SimulatedDisk } from '../../../simulation/sim-disk.ts'
+import { seededFraction, SimulatedDisk } from '../../../helpers/simulation/sim-disk.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 
 const env = nodeEnv({ logger: { write() {} } })

@@ -3,7 +3,7 @@ import { directoryChoices } from '../../../../broker-core/broker/replicas/direct
 import type { ControllerChannel } from '../../../../broker-core/broker/controller/controller-channel.ts'
 import type { RequestOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import type { assignReplicasToDirs } from '../../../../broker-core/kafka/protocol/messages/73-assign-replicas-to-dirs.ts'
-import { testStorage } from '../storage/storage-env.ts'
+import { testStorage } from '../../../helpers/fakes/storage-env.ts'
 
 type Request = RequestOf<typeof assignReplicasToDirs>
 

@@ -5,7 +5,7 @@ import { ReplicaRecovery } from '../../../../broker-core/broker/replicas/replica
 import type { MissingRange } from '../../../../broker-core/broker/storage/recovery/missing-ranges.ts'
 import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
 import { assignmentOf, followerAt, replicaWorld } from '../replication/replica-world.ts'
-import { append } from '../storage/storage-env.ts'
+import { append } from '../../../helpers/fakes/storage-env.ts'
 
 /** A replica on broker 1 with ten committed records of epoch 1, which knows that it has lost `missing`. */
 function createDamaged(missing: MissingRange) {

@@ -8,7 +8,7 @@ import type {
   LeaderLogBounds,
 } from '../../../../broker-core/broker/replication/ports.ts'
 import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
-import { createTestLog, testStorage } from '../storage/storage-env.ts'
+import { createTestLog, testStorage } from '../../../helpers/fakes/storage-env.ts'
 import { batchOf, limitByHand } from './replica-world.ts'
 
 const turns = async () => {

@@ -3,7 +3,7 @@ import { Partition } from '../../../../broker-core/broker/replication/partition.
 import type { CatchUpLimit, IsrChange, IsrChangeResult } from '../../../../broker-core/broker/replication/ports.ts'
 import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
-import { codecs, createTestLog, testStorage, topicId, type TestStorage } from '../storage/storage-env.ts'
+import { codecs, createTestLog, testStorage, topicId, type TestStorage } from '../../../helpers/fakes/storage-env.ts'
 
 export const lagMaxMs = 30_000
 

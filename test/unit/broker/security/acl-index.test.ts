@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { AclIndex, type AclVerdict } from '../../../../broker-core/broker/security/acl-index.ts'
 import type { Acl } from '../../../../broker-core/kafka/model/acls.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const names = ['a', 'ab', 'abc', 'b', 'ba', '*']
 const principals = ['User:x', 'User:y', 'User:*']

@@ -4,7 +4,7 @@ import { alteringLoggers, describingLoggers } from '../../../../broker-core/brok
 import type { Handler, RequestContext } from '../../../../broker-core/broker/server/handler.ts'
 import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { incrementalAlterConfigs } from '../../../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
-import { sourceFiles } from '../../../tidy/source-files.ts'
+import { sourceFiles } from '../../../helpers/project/source-files.ts'
 
 const shown: string[] = []
 const quietSink = {

@@ -24,16 +24,16 @@ import { deleteGroupsHandler } from '../../../../broker-core/broker/server/handl
 import { offsetDeleteHandler } from '../../../../broker-core/broker/server/handlers/47-offset-delete.ts'
 import { consumerGroupHeartbeatHandler } from '../../../../broker-core/broker/server/handlers/68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeHandler } from '../../../../broker-core/broker/server/handlers/69-consumer-group-describe.ts'
-import { FakeMetadata, ground } from '../coordinator/ground.ts'
-import { joinWishes } from '../coordinator/groups/consumer-ground.ts'
-import { groupGround, type GroupGround, groupId, stableGroup, subscription } from '../coordinator/groups/group-ground.ts'
+import { FakeMetadata, createCoordinatorPorts } from '../../../helpers/fakes/coordinator-ports.ts'
+import { joinWishes } from '../coordinator/groups/consumer-fixture.ts'
+import { createGroupFixture, type GroupFixture, groupId, stableGroup, subscription } from '../coordinator/groups/group-fixture.ts'
 
 const zeroTopic = 'AAAAAAAAAAAAAAAAAAAAAA'
 const name = (code: number | undefined): string => (code === undefined ? 'none' : errorName(code))
 
 /** Handles a request, and encodes the answer in its version, as the wire would. */
 async function call<A extends Api>(
-  at: Pick<GroupGround, 'time'>,
+  at: Pick<GroupFixture, 'time'>,
   handler: Handler<A>,
   version: number,
   request: Partial<RequestOf<A>>,
@@ -55,8 +55,8 @@ async function call<A extends Api>(
   return seen.response
 }
 
-async function withTopics(): Promise<GroupGround> {
-  const at = await groupGround({ initialRebalanceDelayMs: 0 })
+async function withTopics(): Promise<GroupFixture> {
+  const at = await createGroupFixture({ initialRebalanceDelayMs: 0 })
   at.metadata.put('orders', 3)
   at.metadata.put('bills', 1)
   return at
@@ -70,7 +70,7 @@ const committedPartition = (partitionIndex: number, committedOffset: number) => 
 })
 
 describe('OffsetCommit and OffsetFetch', () => {
-  const commitAll = async (at: GroupGround, version = 8) => {
+  const commitAll = async (at: GroupFixture, version = 8) => {
     const id = (topic: string) => at.metadata.topic(topic)?.topicId ?? zeroTopic
     const handler = offsetCommitHandler({ groups: at.coordinator, topics: at.metadata })
     const topics = [
@@ -318,13 +318,13 @@ describe('FindCoordinator', () => {
     share: shareTopicPlan(defaultShareStateSettings),
     transaction: transactionTopicPlan({ ...counts, inSyncReplicasMin: 2 }),
   }
-  const found = (at: ReturnType<typeof ground>, version: number, request: object) => {
+  const found = (at: ReturnType<typeof createCoordinatorPorts>, version: number, request: object) => {
     const handler = findCoordinatorHandler({ coordinators: coordinatorFinder(at, plans) })
     return call(at, handler, version, request)
   }
 
   it('finds one key before version 4 and several since then, for groups and transactions', async () => {
-    const at = ground()
+    const at = createCoordinatorPorts()
     const single = await found(at, 3, { key: 'g', keyType: 0 })
     expect([name(single.errorCode), single.nodeId, single.port]).toEqual(['NONE', 1, 9093])
     expect(single.errorMessage).toBe('NONE')
@@ -340,7 +340,7 @@ describe('FindCoordinator', () => {
     ['a share partition without a topic id', { coordinatorKeys: ['g:t:0'], keyType: 2 }, 'INVALID_REQUEST'],
     ['an unknown kind', { coordinatorKeys: ['x'], keyType: 9 }, 'INVALID_REQUEST'],
   ])('%s: %s', async (_what, request, error) => {
-    const { coordinators } = await found(ground(), 6, request)
+    const { coordinators } = await found(createCoordinatorPorts(), 6, request)
     expect(name(coordinators[0]?.errorCode)).toBe(error)
   })
 
@@ -348,7 +348,7 @@ describe('FindCoordinator', () => {
     const metadata = new FakeMetadata()
     metadata.topics.delete('__transaction_state')
     const plansAsked: string[] = []
-    const at = ground({
+    const at = createCoordinatorPorts({
       metadata,
       internalTopics: {
         ensure(plan) {
@@ -368,7 +368,7 @@ describe('FindCoordinator', () => {
   })
 
   it('without a leader, or without a topic in time, the client must try again', async () => {
-    const at = ground()
+    const at = createCoordinatorPorts()
     at.metadata.leader = -1
     at.metadata.endpoint = nodeId => (nodeId < 0 ? undefined : { host: 'localhost', port: 1 }) as never
     expect(name((await found(at, 6, { coordinatorKeys: ['g'], keyType: 0 })).coordinators[0]?.errorCode)).toBe(

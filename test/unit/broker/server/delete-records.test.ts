@@ -5,7 +5,7 @@ import { deleteRecords } from '../../../../broker-core/kafka/protocol/messages/2
 import { Replicas } from '../../../../broker-core/broker/replication/replicas.ts'
 import { deleteRecordsHandler } from '../../../../broker-core/broker/server/handlers/21-delete-records.ts'
 import { assignmentOf, replicaWorld, topicId, write } from '../replication/replica-world.ts'
-import { contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 function ground(policy: readonly string[] = ['delete']) {
   const world = replicaWorld()

@@ -8,8 +8,8 @@ import { listConfigResources } from '../../../../broker-core/kafka/protocol/mess
 import { brokerValue, effectiveTopicConfig, type BrokerLayers } from '../../../../broker-core/broker/server/config-layers.ts'
 import { describeConfigsHandler } from '../../../../broker-core/broker/server/handlers/32-describe-configs.ts'
 import { listConfigResourcesHandler } from '../../../../broker-core/broker/server/handlers/74-list-config-resources.ts'
-import { projectFolder } from '../../../tidy/source-files.ts'
-import { contextOf, imageOf, topicOf } from './images.ts'
+import { projectFolder } from '../../../helpers/project/source-files.ts'
+import { contextOf, imageOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 const configs = new Map<string, ReadonlyMap<string, string>>([
   ['2:a', new Map([['retention.ms', '111']])],

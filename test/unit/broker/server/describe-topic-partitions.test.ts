@@ -3,7 +3,7 @@ import type { RequestOf, ResponseOf } from '../../../../broker-core/kafka/protoc
 import { describeTopicPartitions } from '../../../../broker-core/kafka/protocol/messages/75-describe-topic-partitions.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { describeTopicPartitionsHandler } from '../../../../broker-core/broker/server/handlers/75-describe-topic-partitions.ts'
-import { contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 const partitions = (count: number) => Array.from({ length: count }, (_, index) => partitionOf(index))
 const image = imageOf([

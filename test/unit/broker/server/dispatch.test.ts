@@ -10,7 +10,7 @@ import { ConnectionMustClose } from '../../../../broker-core/broker/server/conne
 import { createDispatch, type Dispatch, type Reply } from '../../../../broker-core/broker/server/dispatch.ts'
 import { handler, type Handler, type RequestContext } from '../../../../broker-core/broker/server/handler.ts'
 import { apiVersionsHandler } from '../../../../broker-core/broker/server/handlers/18-api-versions.ts'
-import { imageOf } from './images.ts'
+import { imageOf } from '../../../helpers/data/metadata-images.ts'
 
 const caller = {
   connectionId: 1,

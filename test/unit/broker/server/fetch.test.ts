@@ -12,7 +12,7 @@ import { fetchHandler } from '../../../../broker-core/broker/server/handlers/01-
 import { listOffsetsHandler } from '../../../../broker-core/broker/server/handlers/02-list-offsets.ts'
 import { describeAclsHandler } from '../../../../broker-core/broker/server/handlers/29-describe-acls.ts'
 import { assignmentOf, followerAt, limitByHand, replicaWorld, topicId, write } from '../replication/replica-world.ts'
-import { brokerOf, contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { brokerOf, contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 type Request = RequestOf<typeof fetch>
 type Response = ResponseOf<typeof fetch>

@@ -6,8 +6,8 @@ import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/c
 import { Replicas } from '../../../../broker-core/broker/replication/replicas.ts'
 import { listOffsetsHandler } from '../../../../broker-core/broker/server/handlers/02-list-offsets.ts'
 import { assignmentOf, followerAt, replicaWorld, topicId, write } from '../replication/replica-world.ts'
-import { codecs } from '../storage/storage-env.ts'
-import { contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { codecs } from '../../../helpers/fakes/storage-env.ts'
+import { contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 describe('ListOffsets by isolation', () => {
   it('TXN-34: for read_committed the end is the last stable offset, until the open transaction ends', () => {

@@ -8,7 +8,7 @@ import {
   type LogDirectoryReport,
 } from '../../../../broker-core/broker/server/handlers/35-describe-log-dirs.ts'
 import { describeClusterHandler } from '../../../../broker-core/broker/server/handlers/60-describe-cluster.ts'
-import { brokerOf, contextOf, imageOf } from './images.ts'
+import { brokerOf, contextOf, imageOf } from '../../../helpers/data/metadata-images.ts'
 
 const directory = (more: Partial<LogDirectoryReport> = {}): LogDirectoryReport => ({
   path: '/data/1',

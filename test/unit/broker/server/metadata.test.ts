@@ -4,7 +4,7 @@ import { errorCode, type KafkaErrorName } from '../../../../broker-core/kafka/mo
 import type { RequestOf, ResponseOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import { metadata } from '../../../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { metadataHandler, type MetadataDeps } from '../../../../broker-core/broker/server/handlers/03-metadata.ts'
-import { brokerOf, contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { brokerOf, contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 const idA = 'AAAAAAAAAAAAAAAAAAAAAw'
 const idB = 'AAAAAAAAAAAAAAAAAAAABA'

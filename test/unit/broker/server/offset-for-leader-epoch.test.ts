@@ -5,7 +5,7 @@ import { offsetForLeaderEpoch } from '../../../../broker-core/kafka/protocol/mes
 import { Replicas } from '../../../../broker-core/broker/replication/replicas.ts'
 import { offsetForLeaderEpochHandler } from '../../../../broker-core/broker/server/handlers/23-offset-for-leader-epoch.ts'
 import { assignmentOf, replicaWorld, topicId, write } from '../replication/replica-world.ts'
-import { contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 describe('OffsetForLeaderEpoch', () => {
   it('REPL-12, REPL-17: only the leader answers, also before v3, where the request has no replica id', () => {

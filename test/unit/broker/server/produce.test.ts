@@ -7,7 +7,7 @@ import { ConnectionMustClose } from '../../../../broker-core/broker/server/conne
 import { produceHandler } from '../../../../broker-core/broker/server/handlers/00-produce.ts'
 import type { TransactionGate } from '../../../../broker-core/broker/server/transaction-gate.ts'
 import { assignmentOf, batchOf, followerAt, replicaWorld, topicId } from '../replication/replica-world.ts'
-import { contextOf, imageOf, partitionOf, topicOf } from './images.ts'
+import { contextOf, imageOf, partitionOf, topicOf } from '../../../helpers/data/metadata-images.ts'
 
 type Response = ResponseOf<typeof produce>
 

@@ -13,7 +13,7 @@ import { describeQuorum } from '../../../../broker-core/kafka/protocol/messages/
 import { fetchSnapshot } from '../../../../broker-core/kafka/protocol/messages/59-fetch-snapshot.ts'
 import { quorumHandlers } from '../../../../broker-core/broker/server/controller-handlers.ts'
 import { createDispatch, type Dispatch } from '../../../../broker-core/broker/server/dispatch.ts'
-import { quorumWorld } from '../../../simulation/quorum/quorum-world.ts'
+import { quorumWorld } from '../../../helpers/simulation/quorum/quorum-world.ts'
 
 const caller = {
   connectionId: 1,

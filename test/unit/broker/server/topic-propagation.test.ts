@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { withTopicPropagation } from '../../../../broker-core/broker/cluster/topic-propagation.ts'
 import { handler, type RequestContext } from '../../../../broker-core/broker/server/handler.ts'
 import { createTopics } from '../../../../broker-core/kafka/protocol/messages/19-create-topics.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 import { ControllerWorld } from '../controller/controller-world.ts'
 
 it.each([

@@ -13,16 +13,22 @@ import { txnOffsetCommitHandler } from '../../../../broker-core/broker/server/ha
 import { describeTransactionsHandler } from '../../../../broker-core/broker/server/handlers/65-describe-transactions.ts'
 import { listTransactionsHandler } from '../../../../broker-core/broker/server/handlers/66-list-transactions.ts'
 import { transactionGate } from '../../../../broker-core/broker/server/transaction-gate.ts'
-import { beat, joinWishes } from '../coordinator/groups/consumer-ground.ts'
-import { committed, groupGround, groupId } from '../coordinator/groups/group-ground.ts'
+import { beat, joinWishes } from '../coordinator/groups/consumer-fixture.ts'
+import { committed, createGroupFixture, groupId } from '../coordinator/groups/group-fixture.ts'
 import { ongoing } from '../coordinator/transactions/arrangements.ts'
-import { id, init, now, transactionGround, type TransactionGround } from '../coordinator/transactions/transaction-ground.ts'
+import {
+  id,
+  init,
+  now,
+  createTransactionFixture,
+  type TransactionFixture,
+} from '../coordinator/transactions/transaction-fixture.ts'
 
 const name = (code: number | undefined): string => (code === undefined ? 'none' : errorName(code))
 
 /** Handles a request, and encodes the answer in its version, as the wire would. */
 async function call<A extends Api>(
-  at: Pick<TransactionGround, 'time'>,
+  at: Pick<TransactionFixture, 'time'>,
   handler: Handler<A>,
   version: number,
   request: Partial<RequestOf<A>>,
@@ -50,7 +56,7 @@ describe('AddPartitionsToTxn', () => {
     { name: 'orders', partitions: [0, 9] },
     { name: 'nowhere', partitions: [0] },
   ]
-  const old = (at: TransactionGround) => addPartitionsToTxnHandler({ transactions: at.coordinator, topics: at.metadata })
+  const old = (at: TransactionFixture) => addPartitionsToTxnHandler({ transactions: at.coordinator, topics: at.metadata })
   const request = (
     producer: { producerId: number; producerEpoch: number },
     wanted = [{ name: 'orders', partitions: [0, 1] }],
@@ -64,7 +70,7 @@ describe('AddPartitionsToTxn', () => {
     results.flatMap(topic => topic.resultsByPartition.map(partition => name(partition.partitionErrorCode)))
 
   it('TXN-06: with one unknown partition nothing is added, and the valid ones say so', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     const response = await call(at, old(at), 3, request(producer, topics))
     expect(errors(response.resultsByTopicV3AndBelow)).toEqual([
@@ -76,7 +82,7 @@ describe('AddPartitionsToTxn', () => {
   })
 
   it('TXN-06, PROD-11: clients cannot add partitions of internal topics', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     const wanted = [
       { name: 'orders', partitions: [0] },
@@ -91,7 +97,7 @@ describe('AddPartitionsToTxn', () => {
     [1, 'INVALID_PRODUCER_EPOCH'],
     [2, 'PRODUCER_FENCED'],
   ])('TXN-05: version %i answers a zombie with %s', async (version, error) => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at, await now(at, init(at))))
     const response = await call(at, old(at), version, request(stale(producer)))
     expect(errors(response.resultsByTopicV3AndBelow)).toEqual([error, error])
@@ -103,7 +109,7 @@ describe('AddPartitionsToTxn', () => {
   ])(
     'TXN-07, TXN-20, TXN-21: version %i verifies several transactions; a partition outside of them is %s',
     async (version, error) => {
-      const at = await transactionGround()
+      const at = await createTransactionFixture()
       const { producerEpoch, producerId } = await ongoing(at)
       const one = {
         transactionalId: id,
@@ -122,7 +128,7 @@ describe('AddPartitionsToTxn', () => {
   )
 
   it('TXN-22: without verification only, the partitions are added for a client that does not add them itself', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const { producerEpoch, producerId } = await now(at, init(at))
     const one = {
       transactionalId: id,
@@ -143,7 +149,7 @@ describe('from the first to the last request of a transaction', () => {
     [3, 'INVALID_PRODUCER_EPOCH'],
     [4, 'PRODUCER_FENCED'],
   ])('TXN-03: InitProducerId version %i answers a zombie with %s', async (version, error) => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const zombie = await now(at, init(at))
     await now(at, init(at))
     await now(at, init(at))
@@ -166,7 +172,7 @@ describe('from the first to the last request of a transaction', () => {
   })
 
   it('TXN-08: AddOffsetsToTxn adds the partition of the group', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const { producerEpoch, producerId } = await now(at, init(at))
     const groups = { partitionOf: (group: string) => (group === 'g' ? 0 : undefined) }
     let ensured = 0
@@ -180,7 +186,7 @@ describe('from the first to the last request of a transaction', () => {
   })
 
   it('TXN-23: EndTxn version 5 returns the next epoch, version 4 none', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const { producerEpoch, producerId } = await ongoing(at)
     const handler = endTxnHandler({ transactions: at.coordinator })
     const request = { transactionalId: id, producerId, producerEpoch, committed: true }
@@ -200,7 +206,7 @@ describe('from the first to the last request of a transaction', () => {
     [3, 'PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'],
     [3, 'NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'],
   ] as const)('TXN-20, TXN-21: TxnOffsetCommit version %i, when the coordinator says %s: %s', async (version, said, told) => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     at.metadata.put('orders', 1)
     const modes: string[] = []
     const gate = transactionGate(claim => {
@@ -230,7 +236,7 @@ describe('from the first to the last request of a transaction', () => {
   ])(
     'TXN-09: TxnOffsetCommit v%i reports a missing group as %s, and a wrong member epoch as %s',
     async (version, missing, stale) => {
-      const at = await groupGround()
+      const at = await createGroupFixture()
       at.metadata.put('orders', 1)
       const gate = transactionGate(claim => Promise.resolve(claim.partitions.map((): KafkaErrorName => 'NONE')))
       const handler = txnOffsetCommitHandler({ groups: at.coordinator, topics: at.metadata, gate })
@@ -248,7 +254,7 @@ describe('from the first to the last request of a transaction', () => {
   )
 
   it('TXN-09: a transaction commits no offsets for a group without a name', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     at.metadata.put('orders', 1)
     const gate = transactionGate(() => Promise.reject(new Error('not asked')))
     const handler = txnOffsetCommitHandler({ groups: at.coordinator, topics: at.metadata, gate })
@@ -259,7 +265,7 @@ describe('from the first to the last request of a transaction', () => {
   })
 
   it("TXN-20: no offsets are committed in a leader epoch that the transaction's coordinator has not confirmed", async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     at.metadata.put('orders', 1)
     const gate = transactionGate(async claim => {
       // Meanwhile another broker led the offsets, and wrote the marker of this very transaction, maybe.
@@ -284,7 +290,7 @@ describe('from the first to the last request of a transaction', () => {
   })
 
   it('TXN-12: markers for offsets go to the group coordinator, others to their partitions; the gate closes first', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const heard: string[] = []
     const handler = writeTxnMarkersHandler({
       groups: {
@@ -323,7 +329,7 @@ describe('from the first to the last request of a transaction', () => {
 
 describe('looking at transactions', () => {
   it('TXN-16: DescribeTransactions', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const { producerId } = await ongoing(at)
     const handler = describeTransactionsHandler({ transactions: at.coordinator })
     const { transactionStates } = await call(at, handler, 0, { transactionalIds: [id, 'nobody', ''] })
@@ -344,7 +350,7 @@ describe('looking at transactions', () => {
     [{ transactionalIdPattern: 'pay' }, []],
     [{ durationFilter: 60_000 }, []],
   ])('TXN-16: ListTransactions with %o', async (filters, ids) => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     await ongoing(at)
     const handler = listTransactionsHandler({ transactions: at.coordinator })
     const response = await call(at, handler, 2, filters)
@@ -354,7 +360,7 @@ describe('looking at transactions', () => {
   })
 
   it('TXN-16: an invalid pattern is an error', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const handler = listTransactionsHandler({ transactions: at.coordinator })
     expect(name((await call(at, handler, 2, { transactionalIdPattern: '(' })).errorCode)).toBe('INVALID_REGULAR_EXPRESSION')
   })

@@ -4,8 +4,8 @@ import { DeadLetterWriter } from '../../../../broker-core/broker/share/dead-lett
 import { rangesFrom } from '../../../../broker-core/broker/share/runs.ts'
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
-import { batchOf, textOf } from '../../../helpers/broker-conversation.ts'
-import { ground } from '../coordinator/ground.ts'
+import { batchOf, textOf } from '../../../helpers/clients/broker-requests.ts'
+import { createCoordinatorPorts } from '../../../helpers/fakes/coordinator-ports.ts'
 
 const id = { groupId: 'workers', topicId: 'jobs', partition: 5 }
 const rejected = (firstOffset: number, lastOffset = firstOffset): GivenUp => ({
@@ -28,7 +28,7 @@ function scene(
     'max.message.bytes': '1048588',
     ...given,
   }
-  const at = ground()
+  const at = createCoordinatorPorts()
   at.metadata.put('dlq.jobs', 3)
   at.metadata.groupConfigs.set('workers', new Map(Object.entries(settings)))
   const seen = {

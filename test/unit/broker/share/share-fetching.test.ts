@@ -10,7 +10,7 @@ import { SharePartitions } from '../../../../broker-core/broker/share/share-part
 import { ShareSession } from '../../../../broker-core/broker/share/share-sessions.ts'
 import type { StoreAnswer } from '../../../../broker-core/broker/coordinator/share-state/store.ts'
 import { shareFetch } from '../../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
-import { batchOf } from '../../../helpers/broker-conversation.ts'
+import { batchOf } from '../../../helpers/clients/broker-requests.ts'
 
 const settings = { lockDurationMs: 30_000, deliveryCountLimit: 5, recordLocksMax: 100, offsetReset: 'earliest', mayRenew: true }
 const loaded = { error: 'NONE', stateEpoch: 1, startOffset: 0, stateBatches: [] }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { EpochCache, type EpochStart } from '../../../../broker-core/broker/storage/epoch-cache.ts'
 import { agreedEnd, type EpochHistory } from '../../../../broker-core/broker/storage/directory/future-copy.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 
 /** A log as the epoch of each of its records. */
 function historyOf(epochs: readonly number[]): EpochHistory {

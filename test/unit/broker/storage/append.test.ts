@@ -9,10 +9,19 @@ import {
   stampCrc,
 } from '../../../../broker-core/kafka/records/batch-header.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { append, batchOf, codecs, createTestLog, readAll, readBatches, testStorage, type SimpleRecord } from './storage-env.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import {
+  append,
+  batchOf,
+  codecs,
+  createTestLog,
+  readAll,
+  readBatches,
+  testStorage,
+  type SimpleRecord,
+} from '../../../helpers/fakes/storage-env.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 import { type BatchToWrite, encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
-import { createOddBatch, listOddCases, topicConfigs } from '../../../helpers/odd-batches.ts'
+import { createOddBatch, listOddCases, topicConfigs } from '../../../helpers/data/odd-batches.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 
 const start = 1_700_000_000_000

@@ -5,8 +5,8 @@ import { brokerConfig } from '../../../../broker-core/broker/config/broker-confi
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { isLostInCrash, wholeLogMissing } from '../../../../broker-core/broker/storage/recovery/missing-ranges.ts'
 import { isSameBoot } from '../../../../broker-core/kafka/env/disk.ts'
-import type { Survival } from '../../../simulation/sim-disk.ts'
-import { append, createTestLog, openTestDirectory, readAll, testStorage, topicId } from './storage-env.ts'
+import type { Survival } from '../../../helpers/simulation/sim-disk.ts'
+import { append, createTestLog, openTestDirectory, readAll, testStorage, topicId } from '../../../helpers/fakes/storage-env.ts'
 
 const syncing = { syncsInBackground: true }
 

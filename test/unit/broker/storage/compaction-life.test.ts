@@ -2,7 +2,15 @@ import { describe, expect, it } from 'vitest'
 import { batchBaseOffset, batchCompression, readBatchHeader } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
 import { StorageFailure, type PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { append, codecs, createTestLog, openTestDirectory, readAll, readBatches, testStorage } from './storage-env.ts'
+import {
+  append,
+  codecs,
+  createTestLog,
+  openTestDirectory,
+  readAll,
+  readBatches,
+  testStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 const config = {

@@ -25,7 +25,7 @@ import {
   testStorage,
   text,
   type TestStorage,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 const config = {

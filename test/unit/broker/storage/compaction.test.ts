@@ -13,7 +13,7 @@ import {
   readBatches,
   testStorage,
   type StoredRecord,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 const config = {

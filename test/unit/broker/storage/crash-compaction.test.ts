@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { StorageFailure } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { SimulatedCrash, type Survival } from '../../../simulation/sim-disk.ts'
+import { SimulatedCrash, type Survival } from '../../../helpers/simulation/sim-disk.ts'
 import {
   append,
   createTestLog,
@@ -11,8 +11,8 @@ import {
   type StoredRecord,
   type TestStorage,
   windowsStorage,
-} from './storage-env.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+} from '../../../helpers/fakes/storage-env.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const config = {
   'cleanup.policy': 'compact',

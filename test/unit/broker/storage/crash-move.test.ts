@@ -4,9 +4,17 @@ import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
 import type { LogDirectory } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import { StorageFailure, type PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
-import type { Survival } from '../../../simulation/sim-disk.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { append, codecs, openTestDirectory, readAll, testStorage, topicId, type TestStorage } from './storage-env.ts'
+import type { Survival } from '../../../helpers/simulation/sim-disk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import {
+  append,
+  codecs,
+  openTestDirectory,
+  readAll,
+  testStorage,
+  topicId,
+  type TestStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 const config = {
   'segment.bytes': '1200',

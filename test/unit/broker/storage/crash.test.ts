@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { batchCrcIsValid } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { DiskError, type DiskErrorKind } from '../../../../broker-core/kafka/env/disk.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { faultyDisk, type DiskFaults } from '../../../helpers/faulty/disk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import { faultyDisk, type DiskFaults } from '../../../helpers/fakes/faulty-disk.ts'
 import type { LogDirectory, StorageEnv } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { StorageFailure } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { type Survival } from '../../../simulation/sim-disk.ts'
+import { type Survival } from '../../../helpers/simulation/sim-disk.ts'
 import {
   append,
   codecs,
@@ -17,7 +17,7 @@ import {
   testStorage,
   type TestStorage,
   windowsStorage,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 /** The number of disk operations between two crash points. */
 const step = bulk(21, 7)

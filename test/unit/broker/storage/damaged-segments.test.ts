@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { LogDamaged, type PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 import {
   append,
   batchOf,
@@ -13,7 +13,7 @@ import {
   readAll,
   type TestStorage,
   testStorage,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 const config = { 'segment.bytes': '14000', 'index.interval.bytes': '100', 'segment.index.bytes': '1200' }
 const options = { configOf: () => config, tailBytesMax: 0 }

@@ -11,7 +11,7 @@ import {
   testStorage,
   topicId,
   type TestStorage,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 const otherId = 'BBBBBBBBBBBBBBBBBBBBBA'
 const contentOf = (env: TestStorage, path: string) => new TextDecoder().decode(env.disk.bytesOf(path))

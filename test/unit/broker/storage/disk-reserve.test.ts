@@ -5,7 +5,7 @@ import { computeReserveBytes, DiskReserve } from '../../../../broker-core/broker
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
 import { assignmentOf, replicaWorld } from '../replication/replica-world.ts'
-import { append, batchOf, createTestLog, readAll, type TestStorage, testStorage } from './storage-env.ts'
+import { append, batchOf, createTestLog, readAll, type TestStorage, testStorage } from '../../../helpers/fakes/storage-env.ts'
 
 const mebibyte = 2 ** 20
 const reserveBytes = 100 * mebibyte

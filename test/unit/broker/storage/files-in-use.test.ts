@@ -3,8 +3,8 @@ import type { Log } from '../../../../broker-core/broker/storage/log.ts'
 import { type PartitionLog, StorageFailure } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { unlessBusy } from '../../../../broker-core/kafka/env/disk.ts'
 import { lastingRefusalMs } from '../../../../broker-core/kafka/env/postponed/postponing-disk.ts'
-import { fileRules } from '../../../simulation/file-rules.ts'
-import { append, batchOf, createTestLog, openTestDirectory, readAll, testStorage } from './storage-env.ts'
+import { fileRules } from '../../../helpers/simulation/file-rules.ts'
+import { append, batchOf, createTestLog, openTestDirectory, readAll, testStorage } from '../../../helpers/fakes/storage-env.ts'
 
 const config = { 'segment.bytes': '300', 'file.delete.delay.ms': '100' }
 const large = { key: 'k', value: 'x'.repeat(200) }

@@ -29,7 +29,7 @@ import {
   readAll,
   testStorage,
   type TestStorage,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 const segment = (env: TestStorage, kind: string, base = 0) =>

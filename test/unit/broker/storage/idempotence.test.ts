@@ -6,7 +6,7 @@ import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
 } from '../../../../broker-core/broker/storage/producers/producer-snapshot.ts'
-import { batchOf, codecs, createTestLog, openTestDirectory, testStorage } from './storage-env.ts'
+import { batchOf, codecs, createTestLog, openTestDirectory, testStorage } from '../../../helpers/fakes/storage-env.ts'
 
 const dayMs = 86_400_000
 

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { append, createTestLog, openTestDirectory, readAll, type TestStorage, testStorage } from './storage-env.ts'
+import {
+  append,
+  createTestLog,
+  openTestDirectory,
+  readAll,
+  type TestStorage,
+  testStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 /** What `work` does to the files of the partition. */
 function operationsOf(env: TestStorage, work: () => void): string[] {

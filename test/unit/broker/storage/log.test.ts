@@ -3,8 +3,17 @@ import { describe, expect, it } from 'vitest'
 import { readBatchHeader, stampCrc, stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
-import { append, batchOf, codecs, createTestLog, openTestDirectory, readAll, readBatches, testStorage } from './storage-env.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
+import {
+  append,
+  batchOf,
+  codecs,
+  createTestLog,
+  openTestDirectory,
+  readAll,
+  readBatches,
+  testStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 

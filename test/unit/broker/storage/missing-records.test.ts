@@ -14,7 +14,7 @@ import {
   type TestStorage,
   testStorage,
   topicId,
-} from './storage-env.ts'
+} from '../../../helpers/fakes/storage-env.ts'
 
 type Config = Record<string, string>
 type Ending = 'stop' | 'kill'

@@ -5,7 +5,7 @@ import type {
   MaintenanceTask,
 } from '../../../../broker-core/broker/storage/directory/log-directory-port.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { append, createTestLog, readAll, testStorage, type TestStorage } from './storage-env.ts'
+import { append, createTestLog, readAll, testStorage, type TestStorage } from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 const compacted = {

@@ -6,7 +6,15 @@ import { deleteExpired } from '../../../../broker-core/broker/storage/retention-
 import type { Logger } from '../../../../broker-core/kafka/env/logger.ts'
 import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { batchCrcIsValid, stampMaxTimestamp } from '../../../../broker-core/kafka/records/batch-header.ts'
-import { append, batchOf, createTestLog, openTestDirectory, readAll, readBatches, testStorage } from './storage-env.ts'
+import {
+  append,
+  batchOf,
+  createTestLog,
+  openTestDirectory,
+  readAll,
+  readBatches,
+  testStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 const start = 1_700_000_000_000
 const limits: RetentionLimits = {

@@ -2,12 +2,20 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { setInt32, setInt64 } from '../../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { batchCrcIsValid } from '../../../../broker-core/kafka/records/batch-header.ts'
-import { faultyDisk } from '../../../helpers/faulty/disk.ts'
+import { faultyDisk } from '../../../helpers/fakes/faulty-disk.ts'
 import { DirectoryFiles } from '../../../../broker-core/broker/storage/directory/directory-files.ts'
 import type { Log } from '../../../../broker-core/broker/storage/log.ts'
 import { OffsetIndex } from '../../../../broker-core/broker/storage/segments/offset-index.ts'
 import { TimeIndex } from '../../../../broker-core/broker/storage/segments/time-index.ts'
-import { append, batchOf, codecs, createTestLog, openTestDirectory, readBatches, testStorage } from './storage-env.ts'
+import {
+  append,
+  batchOf,
+  codecs,
+  createTestLog,
+  openTestDirectory,
+  readBatches,
+  testStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 const filesOf = (env: ReturnType<typeof testStorage>) =>
   new DirectoryFiles(env.disk, 'data', failure => {

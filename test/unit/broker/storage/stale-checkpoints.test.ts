@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { append, createTestLog, openTestDirectory, readAll, testStorage, topicId } from './storage-env.ts'
+import { append, createTestLog, openTestDirectory, readAll, testStorage, topicId } from '../../../helpers/fakes/storage-env.ts'
 
 const otherId = 'BBBBBBBBBBBBBBBBBBBBBA'
 

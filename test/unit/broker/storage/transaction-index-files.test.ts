@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import { append, codecs, createTestLog, openTestDirectory, testStorage, type TestStorage } from './storage-env.ts'
+import {
+  append,
+  codecs,
+  createTestLog,
+  openTestDirectory,
+  testStorage,
+  type TestStorage,
+} from '../../../helpers/fakes/storage-env.ts'
 
 function abort(log: PartitionLog, producerId: number): void {
   const marker = { producerId, producerEpoch: 0, coordinatorEpoch: 0, committed: false, timestampMs: 1000 }

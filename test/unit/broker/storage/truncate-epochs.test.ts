@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createTestLog, testStorage } from './storage-env.ts'
+import { createTestLog, testStorage } from '../../../helpers/fakes/storage-env.ts'
 
 describe('truncation and the epoch cache', () => {
   it('DISK-34: an epoch without records at the log end is removed when the log is truncated to that end', () => {

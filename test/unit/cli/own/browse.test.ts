@@ -4,7 +4,7 @@ import { browseRecords, formatValue } from '../../../../src-main/records/browse/
 import { parseSelection } from '../../../../src-main/cli/own/records/selection-options.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 /** Serves each list of values as a partition on a broker of its own. */

@@ -9,7 +9,7 @@ import { clientSecurity, mergeSecrets, noSecrets } from '../../../../src-main/co
 import { readLocalFile } from '../../../../src-main/connections/pasted/local-file.ts'
 import { readConnection } from '../../../../src-main/connections/pasted/read-connection.ts'
 import { security } from '../../../../src-main/contract/calls/app.ts'
-import { cloudScripts, fakePrograms, startIdentityProvider, unsignedToken } from '../../../helpers/identity-provider.ts'
+import { cloudScripts, fakePrograms, startIdentityProvider, unsignedToken } from '../../../helpers/fakes/identity-provider.ts'
 import type { OauthCredentials } from '../../../../src-main/connections/authentication/token-endpoint.ts'
 
 /** Reads the lines as a command's file, so that they can override the first two. */

@@ -4,7 +4,7 @@ import type { FailureError } from '../../../../src-main/contract/failure.ts'
 import { offsetsChange, saveConnector, sendChange } from '../../../../src-main/connections/kafka-connect/change-connectors.ts'
 import { connectClient, orConnectFailure } from '../../../../src-main/connections/kafka-connect/connect-client.ts'
 import { listConnectors } from '../../../../src-main/connections/kafka-connect/read-connectors.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 
 const { signal } = new AbortController()
 

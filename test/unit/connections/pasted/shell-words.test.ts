@@ -3,8 +3,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { readConnection } from '../../../../src-main/connections/pasted/read-connection.ts'
 import { splitScript } from '../../../../src-main/connections/pasted/formats/shell-words.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { skipOnWindows } from '../../../helpers/platform.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import { skipOnWindows } from '../../../helpers/system/platform.ts'
 
 const paste = (text: string) => readConnection(text, () => Promise.reject(new Error('no files')))
 const joined = (pieces: readonly string[]) => fc.array(fc.constantFrom(...pieces), { maxLength: 4 }).map(some => some.join(''))

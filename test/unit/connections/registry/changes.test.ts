@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { deleteSchemas, registerSchema, setLevel } from '../../../../src-main/connections/registry/changes.ts'
-import { registryHere } from '../../../helpers/registry-here.ts'
+import { createInMemoryRegistryClient } from '../../../helpers/fakes/in-memory-registry-client.ts'
 
 const { signal } = new AbortController()
 const string = { subject: 'orders-value', type: 'AVRO', schema: '"string"', references: [] } as const
 
 it('registers a schema and returns its version', async () => {
-  const { client, ask } = registryHere()
+  const { client, ask } = createInMemoryRegistryClient()
   expect(await registerSchema(client, string, signal)).toEqual({ id: 1, version: 1 })
   await ask('PUT /config', { compatibility: 'NONE' })
   expect(await registerSchema(client, { ...string, schema: '"int"' }, signal)).toEqual({ id: 2, version: 2 })
@@ -15,7 +15,7 @@ it('registers a schema and returns its version', async () => {
 })
 
 it('sets the compatibility level of a subject, and resets it to the default', async () => {
-  const { client, ask } = registryHere()
+  const { client, ask } = createInMemoryRegistryClient()
   await setLevel(client, { subject: 'orders-value', level: 'FULL' }, signal)
   expect(await ask('GET /config/orders-value')).toEqual({ compatibilityLevel: 'FULL' })
   await setLevel(client, { subject: 'orders-value', level: null }, signal)
@@ -27,7 +27,7 @@ it('sets the compatibility level of a subject, and resets it to the default', as
 })
 
 it('deletes permanently in one call, whether or not the subject was soft-deleted', async () => {
-  const { client, ask } = registryHere()
+  const { client, ask } = createInMemoryRegistryClient()
   await registerSchema(client, string, signal)
   await deleteSchemas(client, { subject: 'orders-value', version: null, isPermanent: false }, signal)
   expect(await ask('GET /subjects?deleted=true')).toEqual(['orders-value'])

@@ -9,8 +9,8 @@ import {
   type GlueReply,
   glueVersion,
   glueVersionId,
-  startGlueStandIn,
-} from '../../../helpers/fake-glue.ts'
+  startFakeGlue,
+} from '../../../helpers/fakes/fake-glue.ts'
 
 const keys = { accessKeyId: 'AKIDMADEUP', secretAccessKey: 'made-up-secret', sessionToken: 'made-up-token' }
 const sasl: AwsCredentials = { ...keys, mechanism: 'AWS_MSK_IAM', credentials: 'keys', profile: null, region: null }
@@ -20,7 +20,7 @@ const order = glueVersion('AVRO', '{"type":"record","name":"Order","fields":[{"n
 const avro = Uint8Array.of(4, 0x41, 0x42)
 
 async function withGlue(reply: () => GlueReply) {
-  const { url, requests } = await startGlueStandIn(reply)
+  const { url, requests } = await startFakeGlue(reply)
   const address = glueAddress({ ...settings, endpoint: url }, { sasl })
   const decoding = newDecoding({ topic: 'orders', key: 'auto', value: 'auto', glue: glueSchemas(address, () => 0) })
   const read = async (value: Uint8Array) => {

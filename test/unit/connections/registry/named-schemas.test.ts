@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { encodeValue } from '../../../helpers/write-check.ts'
+import { encodeValue } from '../../../helpers/app/write-check.ts'
 import { idKey } from '../../../../src-main/formats/decoders/schemas/schema-keys.ts'
 import { chooseSubject } from '../../../../src-main/formats/decoders/schemas/subject-relation.ts'
 import { registrySchemas } from '../../../../src-main/connections/registry/registry-schemas.ts'
-import { mockRegistry, type MockSchema } from '../../../helpers/mock-registry.ts'
+import { mockRegistry, type MockSchema } from '../../../helpers/fakes/mock-registry.ts'
 
 const lines = { type: 'array', items: { type: 'record', name: 'Line', fields: [{ name: 'price', type: 'double' }] } }
 const avro = JSON.stringify({

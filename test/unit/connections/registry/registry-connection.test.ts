@@ -7,7 +7,7 @@ import type { HttpAddress } from '../../../../src-main/connections/http/http-add
 import { registryClient } from '../../../../src-main/connections/registry/client.ts'
 import { describeRequestError } from '../../../../src-main/connections/http/http-error.ts'
 import { httpTargets } from '../../../../src-main/connections/http/http-targets.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 
 const fixture = (name: string) => readFileSync(new URL(`../../../fixtures/tls/${name}`, import.meta.url), 'utf8')
 const [cert, key] = [fixture('localhost-certificate.pem'), fixture('localhost-key.pem')]

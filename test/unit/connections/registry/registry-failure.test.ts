@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { registryClient, orFailure } from '../../../../src-main/connections/registry/client.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 
 async function failureOf(status: number, body: object) {
   const registry = await mockRegistry([], (_request, response) => {

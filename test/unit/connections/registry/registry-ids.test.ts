@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { registrySchemas } from '../../../../src-main/connections/registry/registry-schemas.ts'
 import type { LogHeader } from '../../../../src-main/formats/log-record.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
-import type { MockSchema } from '../../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
+import type { MockSchema } from '../../../helpers/fakes/mock-registry.ts'
 
 const avro = (name: string, ...fields: readonly (readonly [string, unknown])[]) =>
   JSON.stringify({ type: 'record', name, fields: fields.map(([field, type]) => ({ name: field, type })) })

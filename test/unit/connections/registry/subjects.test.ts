@@ -6,7 +6,7 @@ import {
   summarizeSubjects,
   subjectList,
 } from '../../../../src-main/connections/registry/subjects.ts'
-import { registryHere } from '../../../helpers/registry-here.ts'
+import { createInMemoryRegistryClient } from '../../../helpers/fakes/in-memory-registry-client.ts'
 
 const { signal } = new AbortController()
 const record = (name: string, type: unknown = 'string') => ({
@@ -14,7 +14,7 @@ const record = (name: string, type: unknown = 'string') => ({
 })
 
 async function filled() {
-  const registry = registryHere()
+  const registry = createInMemoryRegistryClient()
   const register = (subject: string, body: object) => registry.ask(`POST /subjects/${subject}/versions`, body)
   await register('orders-value', record('Order'))
   await registry.ask('PUT /config/orders-value', { compatibility: 'NONE' })

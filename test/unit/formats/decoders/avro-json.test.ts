@@ -8,7 +8,7 @@ import { openFormatReader } from '../../../../src-main/monitoring/diagnosis/reco
 import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 import { framed, masked, recordOf, registryOf, textOf } from '../../transfer/masking/masked.ts'
 
 const schema = JSON.stringify({

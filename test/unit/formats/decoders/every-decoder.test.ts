@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { hostileValue } from '../../../fuzz/hostile-values.ts'
-import { readers } from '../../../fuzz/readers.ts'
-import { inWords, tryValue } from '../../../fuzz/try-value.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { hostileValue } from '../../../helpers/checks/decoders/hostile-values.ts'
+import { readers } from '../../../helpers/checks/decoders/readers.ts'
+import { inWords, tryValue } from '../../../helpers/checks/decoders/try-value.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const seed = 20_261_221
 const perReader = bulk(8, 40)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
-import { glueFramed as framed, glueVersionId as version } from '../../../helpers/fake-glue.ts'
+import { glueFramed as framed, glueVersionId as version } from '../../../helpers/fakes/fake-glue.ts'
 
 const decoding = newDecoding({ topic: 'orders', key: 'auto', value: 'auto' })
 const json = new TextEncoder().encode('{"id":"A-1"}')

@@ -11,7 +11,7 @@ import {
   resolveReferences,
   type SchemaReference,
 } from '../../../../src-main/formats/decoders/schemas/schema-references.ts'
-import { encodeValue } from '../../../helpers/write-check.ts'
+import { encodeValue } from '../../../helpers/app/write-check.ts'
 
 interface Registered {
   readonly subject: string

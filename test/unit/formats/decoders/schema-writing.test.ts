@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
 import { registrySchemas, registrySubjects } from '../../../../src-main/connections/registry/registry-schemas.ts'
-import { encodeValue } from '../../../helpers/write-check.ts'
+import { encodeValue } from '../../../helpers/app/write-check.ts'
 
 const proto = `syntax = "proto3"; package shop;
   enum Method { CARD = 0; CASH = 3; }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { DiskErrorKind } from '../../../../broker-core/kafka/env/disk.ts'
-import { faultyDisk, type DiskOperation } from '../../../helpers/faulty/disk.ts'
+import { faultyDisk, type DiskOperation } from '../../../helpers/fakes/faulty-disk.ts'
 import { nodeDisk } from '../../../../broker-core/kafka/env/node/disk/disk.ts'
 
 const folders: string[] = []

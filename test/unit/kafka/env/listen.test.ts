@@ -8,8 +8,8 @@ import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network/netw
 import { deferred } from '../../../../src-main/base/scheduling/async.ts'
 import { describePortError, openOnFirstFreePort } from '../../../../src-main/base/process/listen-on-loopback.ts'
 import { isPortFree, isPortUsable } from '../../../../src-main/local-cluster/port-choice.ts'
-import { freePorts } from '../../../helpers/free-ports.ts'
-import { occupyIpv6Port, requireIpv6 } from '../../../helpers/ipv6-loopback.ts'
+import { freePorts } from '../../../helpers/system/free-ports.ts'
+import { occupyIpv6Port, requireIpv6 } from '../../../helpers/system/ipv6-loopback.ts'
 
 const fixture = (name: string) => readFileSync(new URL(`../../../fixtures/tls/localhost-${name}.pem`, import.meta.url), 'utf8')
 const identity = { certificatePem: fixture('certificate'), keyPem: fixture('key') }

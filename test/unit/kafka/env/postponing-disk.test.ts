@@ -5,11 +5,11 @@ import { journalHeader } from '../../../../broker-core/kafka/env/postponed/chang
 import { lastingRefusalMs, PostponingDisk } from '../../../../broker-core/kafka/env/postponed/postponing-disk.ts'
 import { readSettledView } from '../../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { readWhole, replaceWhole } from '../../../../broker-core/kafka/env/whole-file.ts'
-import { type FileRules, fileRules } from '../../../simulation/file-rules.ts'
-import { SimulatedCrash, SimulatedDisk } from '../../../simulation/sim-disk.ts'
-import { type SeededRandom, seededRandom } from '../../../simulation/sim-random.ts'
-import { testStorage, text } from '../../broker/storage/storage-env.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { type FileRules, fileRules } from '../../../helpers/simulation/file-rules.ts'
+import { SimulatedCrash, SimulatedDisk } from '../../../helpers/simulation/sim-disk.ts'
+import { type SeededRandom, seededRandom } from '../../../helpers/simulation/sim-random.ts'
+import { testStorage, text } from '../../../helpers/fakes/storage-env.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const root = 'data'
 const quietWindows: FileRules = { ...fileRules.windows, scannedShare: 0 }

@@ -7,7 +7,7 @@ import { groupRules } from '../../../../broker-core/broker/controller/group-conf
 import { ConfigError } from '../../../../broker-core/broker/config/config-error.ts'
 import { brokerConfigTable, type BrokerConfigEntry } from '../../../../broker-core/kafka/model/broker-config-table.ts'
 import { servedConfigs } from '../../../../broker-core/kafka/model/broker-configs/served.ts'
-import { projectFolder, sourceFiles } from '../../../tidy/source-files.ts'
+import { projectFolder, sourceFiles } from '../../../helpers/project/source-files.ts'
 
 /** What Apache Kafka 4.4.0 says of each property, and which values it started and did not start with. */
 interface Fact {

@@ -9,7 +9,7 @@ import {
   topicConfigNumber,
   topicConfigDefinitions,
 } from '../../../../broker-core/kafka/model/topic-configs.ts'
-import { projectFolder, sourceFiles } from '../../../tidy/source-files.ts'
+import { projectFolder, sourceFiles } from '../../../helpers/project/source-files.ts'
 import { parseLogConfig } from '../../../../broker-core/broker/storage/log-config.ts'
 
 interface Fact {

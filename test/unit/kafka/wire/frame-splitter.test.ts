@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { createFrameSplitter, type FrameSplitter } from '../../../../broker-core/kafka/wire/frame-splitter.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const push = (splitter: FrameSplitter, bytes: Uint8Array): Uint8Array[] => {
   const frames: Uint8Array[] = []

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { describe, expect, it, vi } from 'vitest'
 import type { ReplyChunks } from '../../../../broker-core/kafka/wire/reply-slots.ts'
-import { env, framed, rawClient, server } from './loopback.ts'
+import { env, framed, rawClient, server } from '../../../helpers/system/loopback.ts'
 
 const echo = (frame: Uint8Array): ReplyChunks => [framed(frame)]
 /** A frame whose API key is Produce; the last byte tells them apart. */

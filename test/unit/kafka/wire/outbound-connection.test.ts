@@ -7,7 +7,7 @@ import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-he
 import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { encodeResponse } from '../../../../broker-core/kafka/protocol/frames.ts'
 import { openConnection, type ConnectionOptions } from '../../../../broker-core/kafka/wire/outbound-connection.ts'
-import { answering, env, server } from './loopback.ts'
+import { answering, env, server } from '../../../helpers/system/loopback.ts'
 
 const served = {
   ...apiVersions.response.zero,

@@ -5,7 +5,7 @@ import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-
 import { saslAuthenticate } from '../../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { openConnection } from '../../../../broker-core/kafka/wire/outbound-connection.ts'
 import type { SaslCredentials } from '../../../../broker-core/kafka/wire/sasl-client.ts'
-import { answering, env, server } from './loopback.ts'
+import { answering, env, server } from '../../../helpers/system/loopback.ts'
 
 const lifetimeMs = 1_000_000
 const apiKeys = [12, 17, 18, 36].map(apiKey => ({ apiKey, minVersion: 0, maxVersion: 4 }))

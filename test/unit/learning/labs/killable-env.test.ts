@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest'
 import type { Socket, SocketHandlers } from '../../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { killableEnv } from '../../../../src-main/learning/labs/consumer/killable-env.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 
 it('after a kill, no timer fires, connections are closed, and no handler is called', async () => {
   const time = new ManualTime()

@@ -6,7 +6,7 @@ import { deleteTopics } from '../../../../broker-core/kafka/protocol/messages/20
 import { deleteGroups } from '../../../../broker-core/kafka/protocol/messages/42-delete-groups.ts'
 import { isForeign, createSampleShop, type ShopSources } from '../../../../src-main/learning/sample-shop/sample-shop.ts'
 import { isShopGroup, shopNames } from '../../../../src-main/learning/sample-shop/shop-topics.ts'
-import { scriptedCluster, type ScriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster, zeroTopicId } from '../../../helpers/fakes/scripted-cluster.ts'
 import { openShopStore } from '../../../../src-main/learning/sample-shop/shop-store.ts'
 
 const ordersId = 'AAAAAAAAAAAAAAAAAAAAAg'

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { openShopStore } from '../../../../src-main/learning/sample-shop/shop-store.ts'
-import { newDataFolder, removeDataFolder } from '../../../helpers/serve-process.ts'
+import { newDataFolder, removeDataFolder } from '../../../helpers/app/serve-process.ts'
 
 it('never repeats an order number after a restart, and remembers topics that were created again', () => {
   const folder = newDataFolder()

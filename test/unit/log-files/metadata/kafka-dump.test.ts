@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from 'vitest'
-import { openDirectoryCalls } from '../../../helpers/directory-calls.ts'
-import { dumpedRecords, partitionsBefore, shownPartitions } from '../../../helpers/dumped-metadata.ts'
-import { dumpedFiles, recordedDump } from '../../../helpers/kafka-dump.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { openDirectoryCalls } from '../../../helpers/app/directory-calls.ts'
+import { dumpedRecords, partitionsBefore, shownPartitions } from '../../../helpers/checks/dumped-metadata.ts'
+import { dumpedFiles, recordedDump } from '../../../helpers/clients/kafka-dump.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 
 describe.each(['kafka', 'brokerbench'] as const)('the metadata calls on a directory of %s', by => {
   const recording = unpackRecording(by)

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, expect, it } from 'vitest'
-import { openDirectoryCalls } from '../../../helpers/directory-calls.ts'
-import { dumpedRecords, partitionsBefore, shownPartitions } from '../../../helpers/dumped-metadata.ts'
-import { dumpedFiles } from '../../../helpers/kafka-dump.ts'
-import { projectFolder } from '../../../helpers/serve-process.ts'
-import { unpackArchive } from '../../../helpers/archives.ts'
+import { openDirectoryCalls } from '../../../helpers/app/directory-calls.ts'
+import { dumpedRecords, partitionsBefore, shownPartitions } from '../../../helpers/checks/dumped-metadata.ts'
+import { dumpedFiles } from '../../../helpers/clients/kafka-dump.ts'
+import { projectFolder } from '../../../helpers/app/serve-process.ts'
+import { unpackArchive } from '../../../helpers/system/archives.ts'
 
 /**
  * The metadata log of an Apache Kafka 4.3.1 that ran with `metadata.log.max.record.bytes.between.snapshots=2000`,

@@ -6,7 +6,7 @@ import type { MetadataSection } from '../../../../src-main/contract/views/metada
 import { openMetadataHistory } from '../../../../src-main/log-files/metadata/metadata-history.ts'
 import { listMetadataRecords, describeMetadataState } from '../../../../src-main/log-files/metadata/metadata-state.ts'
 import { jsonOf, summarizeRecord } from '../../../../src-main/log-files/metadata/record-descriptions.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 
 /** Written by Apache Kafka. */
 const recording = unpackRecording('kafka')

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { txnOffsetCommit } from '../../../../broker-core/kafka/protocol/messages/28-txn-offset-commit.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { levelsOf, produceTo, type Stage, staged, topics } from './client-stage.ts'
 
 const records = batch(1)
@@ -10,7 +10,7 @@ const start = (s: Stage, software = java) => s.start('app', software).resume(5)
 const findAll = (s: Stage) => doctorFindings(s.traffic.activity('all'), topics)
 
 /** Each attempt receives the records from the offset on, and prefetches the next ones. */
-function attempt(s: Stage, consumer: PlayedConsumer, times: number, offset = 5): PlayedConsumer {
+function attempt(s: Stage, consumer: FakeConsumer, times: number, offset = 5): FakeConsumer {
   s.repeat(times, 500, () => consumer.fetch(offset, records).fetch(offset + 10))
   return consumer
 }

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest'
 import { produce } from '../../../../broker-core/kafka/protocol/messages/00-produce.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { PlayedConsumer } from '../../../helpers/played-consumer.ts'
-import { type PlayedConnection, type PlayedTraffic, playedTraffic } from '../../../helpers/played-traffic.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
+import { type FakeConnection, type FakeTraffic, createFakeTraffic } from '../../../helpers/fakes/fake-traffic.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 
-export interface Stage extends PlayedTraffic {
+export interface Stage extends FakeTraffic {
   /** The client id `kafkajs` reports no library name. */
-  start(clientId?: string, software?: string, groupId?: string): PlayedConsumer
+  start(clientId?: string, software?: string, groupId?: string): FakeConsumer
   /** Repeats an action, and lets time pass after each repetition. */
   repeat(times: number, pauseMs: number, act: (turn: number) => unknown): void
 }
@@ -19,11 +19,11 @@ type Situation = readonly [name: string, play: (stage: Stage) => unknown, id?: s
 export const topics = new Map(['orders', 'refunds'].map(name => [name, { partitions: 1, replicas: 1 }]))
 
 export function staged(): Stage {
-  const played = playedTraffic()
+  const played = createFakeTraffic()
   return {
     ...played,
     start: (clientId = 'app', software = 'librdkafka', groupId = 'billing') =>
-      new PlayedConsumer(played, clientId, clientId === 'kafkajs' ? undefined : software, groupId),
+      new FakeConsumer(played, clientId, clientId === 'kafkajs' ? undefined : software, groupId),
     repeat(times, pauseMs, act) {
       for (let turn = 0; turn < times; turn++) {
         act(turn)
@@ -34,13 +34,13 @@ export function staged(): Stage {
 }
 
 /** Produces one record without idempotence. */
-export function produceTo(connection: PlayedConnection, name: string, acks = -1): void {
+export function produceTo(connection: FakeConnection, name: string, acks = -1): void {
   const chunk = encodeBatch({ records: [{ timestampMs: -1, key: null, value: null }] }, steadyEnv())
   const partitionData = [{ index: 0, records: { chunks: [chunk], sizeBytes: chunk.length } }]
   connection.ask(produce, 9, { acks, topicData: [{ name, topicId: '', partitionData }] })()
 }
 
-export const listFindings = ({ traffic }: PlayedTraffic, scope: 'all' | 'recent') =>
+export const listFindings = ({ traffic }: FakeTraffic, scope: 'all' | 'recent') =>
   doctorFindings(traffic.activity('all'), topics, { recentActivity: traffic.activity('recent'), scope })
 
 export function table(title: string, situations: readonly Situation[]): void {

@@ -9,15 +9,11 @@ import { describeCluster } from '../../../../broker-core/kafka/protocol/messages
 import { initProducerId } from '../../../../broker-core/kafka/protocol/messages/22-init-producer-id.ts'
 import { mergeActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { PlayedConsumer } from '../../../helpers/played-consumer.ts'
-import { type PlayedConnection } from '../../../helpers/played-traffic.ts'
+import { FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
+import { type FakeConnection } from '../../../helpers/fakes/fake-traffic.ts'
 import { levelsOf, produceTo, type Stage, staged, table, topics } from './client-stage.ts'
 
-function lookUp(
-  connection: PlayedConnection,
-  name: string | null,
-  { leaderId = 1, leaderEpoch = 0, isAdmin = false } = {},
-): void {
+function lookUp(connection: FakeConnection, name: string | null, { leaderId = 1, leaderEpoch = 0, isAdmin = false } = {}): void {
   const named = { name, topicId: zeroUuid }
   const code = name === null || topics.has(name) ? 0 : errorCode('UNKNOWN_TOPIC_OR_PARTITION')
   const topic = {
@@ -36,10 +32,10 @@ function lookUp(
     topics: [topic],
   })
 }
-const lookUps = (s: Stage, { connection }: PlayedConsumer, name: string | null, times: number, pauseMs: number) =>
+const lookUps = (s: Stage, { connection }: FakeConsumer, name: string | null, times: number, pauseMs: number) =>
   s.repeat(times, pauseMs, () => lookUp(connection, name))
 /** With a new connection each time, like librdkafka and command-line tools. */
-const visits = (s: Stage, more: (consumer: PlayedConsumer) => unknown) =>
+const visits = (s: Stage, more: (consumer: FakeConsumer) => unknown) =>
   s.repeat(8, 1_000, () => {
     const consumer = s.start()
     lookUp(consumer.connection, 'orders')

@@ -6,9 +6,9 @@ import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-he
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { adviceFor } from '../../../../src-main/monitoring/diagnosis/error-table.ts'
-import { batch, marker, PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, marker, FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { levelsOf, type Stage, staged, table, topics } from './client-stage.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const aborted = [batch(2, 'none', 7), marker(7, true), batch(3, 'none', 7), marker(7, false)]
 
@@ -55,10 +55,10 @@ table('a lost position', [
   ['a topic that was created anew', s => s.start().resume(10).jump(10, 0)],
 ])
 
-function sideBySide(s: Stage, seconds: number, ...members: PlayedConsumer[]): void {
+function sideBySide(s: Stage, seconds: number, ...members: FakeConsumer[]): void {
   s.repeat(seconds + 1, 1_000, () => members.map(it => it.beat()))
 }
-function twoMembers(s: Stage, newTopics: string[], seconds: number, given = newTopics): PlayedConsumer[] {
+function twoMembers(s: Stage, newTopics: string[], seconds: number, given = newTopics): FakeConsumer[] {
   const old = s.start('old').join()
   sideBySide(s, 5, old)
   const members = [old, s.start('new').join({ topics: newTopics, given })]
@@ -194,7 +194,7 @@ table('joining and committing', [
 ])
 
 const snappy = batch(10, 'snappy')
-const waiting = (s: Stage, consumer: PlayedConsumer) => sideBySide(s, 6, consumer.join().resume(-1).fetch(0, snappy))
+const waiting = (s: Stage, consumer: FakeConsumer) => sideBySide(s, 6, consumer.join().resume(-1).fetch(0, snappy))
 
 table('codecs', [
   ['kafkajs gives up', s => s.start('kafkajs').fetch(0, batch(1), snappy).close(), 'missing-codec', 'kafkajs-snappy'],
@@ -213,7 +213,7 @@ table('codecs', [
 ])
 
 const tenRecords = batch(10)
-function again(s: Stage, consumer: PlayedConsumer, offset: number, times = 4): PlayedConsumer {
+function again(s: Stage, consumer: FakeConsumer, offset: number, times = 4): FakeConsumer {
   s.repeat(times, 300, () => consumer.fetch(offset, tenRecords).fetch(offset + 10))
   return consumer
 }
@@ -402,7 +402,7 @@ it('merges one error of many clients into one finding, which outlasts their evic
 })
 
 /** Receives one record a second, and commits its offset plus `distance`. */
-function consume(s: Stage, seconds: number, distance: number | null): PlayedConsumer {
+function consume(s: Stage, seconds: number, distance: number | null): FakeConsumer {
   const member = s.start().join().resume(-1)
   s.repeat(seconds, 1_000, offset => {
     const record = batch(1)

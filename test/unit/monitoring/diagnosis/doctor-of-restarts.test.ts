@@ -3,20 +3,20 @@ import { txnOffsetCommit } from '../../../../broker-core/kafka/protocol/messages
 import { stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import type { Stop } from '../../../../src-main/monitoring/diagnosis/records/odd-records.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { levelsOf, type Stage, staged, table, topics } from './client-stage.ts'
 
-function receive(member: PlayedConsumer, offset: number, count: number): PlayedConsumer {
+function receive(member: FakeConsumer, offset: number, count: number): FakeConsumer {
   const records = batch(count)
   stampOffsetAndEpoch(records, 0, offset, 0)
   return member.fetch(offset, records).fetch(offset + count)
 }
 
-const idle = (s: Stage, member: PlayedConsumer, offset: number, seconds: number) =>
+const idle = (s: Stage, member: FakeConsumer, offset: number, seconds: number) =>
   s.repeat(seconds, 1_000, () => member.fetch(offset).beat())
 
 /** One member receives 20 records, commits and closes. Returns its successor. */
-function restart(s: Stage, committed: number): PlayedConsumer {
+function restart(s: Stage, committed: number): FakeConsumer {
   receive(s.start().join().resume(-1), 0, 20).commit(committed).leave().close()
   s.pass(1_000)
   return s.start().join().resume(committed)
@@ -60,7 +60,7 @@ it.each([
 
 const commitInTransaction = (s: Stage) => s.start('producer').connection.ask(txnOffsetCommit, 3, { groupId: 'billing' })()
 
-it.each<[string, (s: Stage, member: PlayedConsumer) => unknown, string[]]>([
+it.each<[string, (s: Stage, member: FakeConsumer) => unknown, string[]]>([
   ['after a commit', (_, member) => member.commit(5), ['A record in orders is odd.']],
   ['without a commit', () => undefined, ['A consumer of orders may have stopped at an odd record.']],
   ['after leaving its group', (_, member) => member.leave(), []],

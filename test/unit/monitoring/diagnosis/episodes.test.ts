@@ -4,7 +4,7 @@ import { FindingList } from '../../../../src-main/monitoring/diagnosis/finding-l
 import { type Draft, toFinding } from '../../../../src-main/monitoring/diagnosis/finding.ts'
 import { Harm } from '../../../../src-main/monitoring/diagnosis/harm.ts'
 import { notRecovered } from '../../../../src-main/monitoring/diagnosis/lifetime.ts'
-import { batch } from '../../../helpers/played-consumer.ts'
+import { batch } from '../../../helpers/fakes/fake-consumer.ts'
 import { produceTo, staged } from './client-stage.ts'
 
 const content = { evidence: '', cure: '', harmless: '', groups: ['billing'], clients: ['app'] }

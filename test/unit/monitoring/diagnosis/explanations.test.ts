@@ -15,7 +15,7 @@ import {
   type TopicLog,
 } from '../../../../src-main/monitoring/diagnosis/explanations/subjects.ts'
 import { noOddRecords } from '../../../../src-main/monitoring/diagnosis/records/odd-records.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { produceTo, type Stage, staged, topics } from './client-stage.ts'
 
 interface Situation {
@@ -73,9 +73,9 @@ function explain({ play, topic, group, isDiskFull = false }: Situation, request:
   })
 }
 
-const consumeAll = (consumer: PlayedConsumer) => consumer.resume(-1).fetch(0, batch(10)).fetch(10)
+const consumeAll = (consumer: FakeConsumer) => consumer.resume(-1).fetch(0, batch(10)).fetch(10)
 
-function lookUpEnd(consumer: PlayedConsumer): PlayedConsumer {
+function lookUpEnd(consumer: FakeConsumer): FakeConsumer {
   const partition = { partitionIndex: 0, timestamp: -1 }
   const respond = consumer.connection.ask(listOffsets, 3, {
     topics: [{ name: 'orders', partitions: [{ ...partition, currentLeaderEpoch: -1 }] }],
@@ -91,7 +91,7 @@ const together = (...names: [clientId: string, group: string][]): Situation => (
   },
 })
 
-const inTurn = (first: (stage: Stage) => PlayedConsumer, second: (stage: Stage) => unknown, pauseMs = 1_000): Situation => ({
+const inTurn = (first: (stage: Stage) => FakeConsumer, second: (stage: Stage) => unknown, pauseMs = 1_000): Situation => ({
   play(stage) {
     first(stage).close()
     stage.pass(pauseMs)

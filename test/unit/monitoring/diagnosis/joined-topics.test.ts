@@ -8,7 +8,7 @@ import { createClientContext } from '../../../../src-main/monitoring/diagnosis/c
 import { joinedTopics } from '../../../../src-main/monitoring/diagnosis/clients/joined-topics.ts'
 import { toFindings } from '../../../../src-main/monitoring/diagnosis/finding.ts'
 import { noOddRecords } from '../../../../src-main/monitoring/diagnosis/records/odd-records.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 import { type Stage, staged } from './client-stage.ts'
 
 const env = steadyEnv()

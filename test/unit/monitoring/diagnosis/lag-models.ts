@@ -1,6 +1,6 @@
 import { toLag } from '../../../../src-main/contract/lag.ts'
 import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-points.ts'
-import type { SeededRandom } from '../../../simulation/sim-random.ts'
+import type { SeededRandom } from '../../../helpers/simulation/sim-random.ts'
 
 /** A producer and a consumer whose true trend is known. Times are in seconds. */
 export interface Model {

@@ -5,7 +5,7 @@ import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
 import { WatchedTotals } from '../../../../src-main/cli/own/lag/watched-totals.ts'
 import { createGroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { reading } from './group-samples.ts'
 import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-points.ts'
 import {
@@ -14,7 +14,7 @@ import {
   listTrendTotals,
   toListedTrend,
 } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-trend.ts'
-import { type SeededRandom, seededRandom } from '../../../simulation/sim-random.ts'
+import { type SeededRandom, seededRandom } from '../../../helpers/simulation/sim-random.ts'
 import {
   bent,
   committingEvery,

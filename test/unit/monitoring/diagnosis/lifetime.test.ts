@@ -16,28 +16,28 @@ import { FindingList, selectForGroup } from '../../../../src-main/monitoring/dia
 import { type Draft, toFinding } from '../../../../src-main/monitoring/diagnosis/finding.ts'
 import { diagnoseGroup, examineGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { notRecovered } from '../../../../src-main/monitoring/diagnosis/lifetime.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { listFindings, produceTo, type Stage, staged, topics } from './client-stage.ts'
 import { one } from './group-samples.ts'
 
 const records = batch(10)
 const listStates = (s: Stage) => listFindings(s, 'all').map(it => `${it.id} ${it.closed?.by ?? 'open'}`)
 
-function receiveBatch(s: Stage, consumer: PlayedConsumer): PlayedConsumer {
+function receiveBatch(s: Stage, consumer: FakeConsumer): FakeConsumer {
   s.pass(1_000)
   consumer.join().resume(0).fetch(0, records)
   s.pass(1_000)
   return consumer
 }
 
-function evict(s: Stage, consumer: PlayedConsumer): PlayedConsumer {
+function evict(s: Stage, consumer: FakeConsumer): FakeConsumer {
   receiveBatch(s, consumer)
   s.repeat(4, 5_000, () => consumer.beat())
   return consumer.leave('consumer poll timeout has expired.')
 }
 
 describe('an eviction', () => {
-  it.each<[string, string, (s: Stage, consumer: PlayedConsumer) => unknown, string?]>([
+  it.each<[string, string, (s: Stage, consumer: FakeConsumer) => unknown, string?]>([
     ['stays connected for an hour', 'open', s => s.pass(3_600_000)],
     ['receives the batch again', 'open', receiveBatch],
     ['commits the same offset', 'open', (s, it) => receiveBatch(s, it).commit(0).fetch(10)],
@@ -75,7 +75,7 @@ describe('an eviction', () => {
     expect(listFindings(s, 'recent').some(it => it.id === 'late-poll')).toBe(state === 'open')
   })
 
-  it.each<[string, boolean, (consumer: PlayedConsumer) => unknown]>([
+  it.each<[string, boolean, (consumer: FakeConsumer) => unknown]>([
     ['stays connected', true, it => it.leave()],
     ['is closed', false, it => it.leave().close()],
     ['has committed', false, it => it.commit(10).leave()],
@@ -224,20 +224,20 @@ describe('a check sees its cause end', () => {
     const drafts = [...checkClients(createClientContext(s.traffic.activity('all'), known), 'recent')].flat()
     return drafts.filter(it => it.endedMs !== undefined).map(it => it.id)
   }
-  function retry(s: Stage, consumer: PlayedConsumer): PlayedConsumer {
+  function retry(s: Stage, consumer: FakeConsumer): FakeConsumer {
     consumer.join().resume(0)
     s.repeat(10, 1_000, () => consumer.beat().fetch(0, records).fetch(10))
     return consumer
   }
 
-  function missHeartbeats(s: Stage, consumer: PlayedConsumer): PlayedConsumer {
+  function missHeartbeats(s: Stage, consumer: FakeConsumer): FakeConsumer {
     consumer.join()
     s.pass(12_000)
     consumer.beat('UNKNOWN_MEMBER_ID')
     return receiveBatch(s, s.start())
   }
 
-  it.each<[string, number, (s: Stage, consumer: PlayedConsumer) => PlayedConsumer]>([
+  it.each<[string, number, (s: Stage, consumer: FakeConsumer) => FakeConsumer]>([
     ['late-poll', 40, (s, it) => receiveBatch(s, evict(s, it))],
     ['blocked-heartbeat', 20, missHeartbeats],
     ['poison-record', 45, retry],

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { listFindings, type Stage, staged } from './client-stage.ts'
 import { reading, two } from './group-samples.ts'
 
 const java = 'apache-kafka-java'
 const records = batch(10)
-const consume = (consumer: PlayedConsumer, turn: number) => consumer.fetch(10 * turn, records)
+const consume = (consumer: FakeConsumer, turn: number) => consumer.fetch(10 * turn, records)
 
 function sample(stage: Stage, owners: readonly string[]) {
   const detail = reading(
@@ -17,7 +17,7 @@ function sample(stage: Stage, owners: readonly string[]) {
   return { ...detail, asOfMs: stage.nowMs(), partitions: detail.partitions.map(it => ({ ...it, topic: 'orders' })) }
 }
 
-it.each<[string, string, string, (consumer: PlayedConsumer, turn: number, stage: Stage) => unknown]>([
+it.each<[string, string, string, (consumer: FakeConsumer, turn: number, stage: Stage) => unknown]>([
   ['keeps consuming', java, 'never-commits', consume],
   ['keeps polling a quiet topic', java, 'never-commits', (it, turn) => (turn === 0 ? consume(it, 0) : it.fetch(10))],
   ['outlasts its poll interval', 'librdkafka', 'never-commits', consume],

@@ -6,8 +6,8 @@ import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups
 import type { Rebalance } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
 import { toListedTrend } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-trend.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { seededRandom } from '../../../simulation/sim-random.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
 import { member, reading, startMs } from './group-samples.ts'
 
 /** A consumer and its traffic. Times are in seconds. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 import { errorCode, type KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { produce } from '../../../../broker-core/kafka/protocol/messages/00-produce.ts'
 import { createTopics } from '../../../../broker-core/kafka/protocol/messages/19-create-topics.ts'
@@ -12,7 +12,7 @@ import { hashKey, type PartitionerName } from '../../../../broker-core/kafka/rec
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import { mergeActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { type PlayedConnection, playedTraffic } from '../../../helpers/played-traffic.ts'
+import { type FakeConnection, createFakeTraffic } from '../../../helpers/fakes/fake-traffic.ts'
 
 const codecs = { compression: nodeCompression, crc32c: steadyEnv().crc32c }
 const [java, rdkafka] = ['apache-kafka-java', 'librdkafka']
@@ -31,12 +31,12 @@ interface Write extends Pick<BatchToWrite, 'compression' | 'producerId'> {
 
 /** Two brokers with the topic `orders`. By default, writes come from a well-configured producer. */
 function scene(partitions = 1, replicas = 1) {
-  const [first, second] = [playedTraffic(), playedTraffic()]
+  const [first, second] = [createFakeTraffic(), createFakeTraffic()]
   const facts = (scope: Scope = 'all') =>
     mergeActivity([first.traffic.activity(scope), second.traffic.activity(scope)], first.nowMs())
   const findings = (scope?: Scope) =>
     doctorFindings(facts(scope), new Map([['orders', { partitions, replicas, retentionMs: 3_600_000 }]]))
-  function send(connection: PlayedConnection, write: Write = {}): (error?: KafkaErrorName) => void {
+  function send(connection: FakeConnection, write: Write = {}): (error?: KafkaErrorName) => void {
     const { acks = -1, change = batch => batch, createdMs = first.nowMs(), keys = [null], partition: index = 0 } = write
     const records = keys.map(key => ({
       timestampMs: createdMs,
@@ -79,7 +79,7 @@ describe('keys', () => {
     keys: readonly string[],
     partitionOf: (key: string) => number,
     write: Write = {},
-  ): PlayedConnection[] {
+  ): FakeConnection[] {
     const connections = at.brokers.map(it => it.connect('app', software))
     for (const key of keys) at.send(connections[partitionOf(key) % 2]!, { ...write, keys: [key], partition: partitionOf(key) })()
     return connections
@@ -104,7 +104,7 @@ describe('keys', () => {
     )
   })
 
-  it.each<[string, (at: Scene, connections: readonly PlayedConnection[]) => unknown, string[]]>([
+  it.each<[string, (at: Scene, connections: readonly FakeConnection[]) => unknown, string[]]>([
     ['pauses', () => undefined, ['key-in-two-partitions']],
     ['exits', (_, connections) => connections.map(it => it.close()), []],
     ['switches to murmur2', at => place(at, rdkafka, some, partitionBy('murmur2', 10)), []],
@@ -178,13 +178,13 @@ describe('keys', () => {
 
 describe('retries', () => {
   const plain = { producerId: -1, keys: ['a', 'b'] }
-  type Play = (at: Scene, first: PlayedConnection, write: Write) => void
+  type Play = (at: Scene, first: FakeConnection, write: Write) => void
   const timedOut: Play = (at, first, write) => {
     at.send(first, write)('REQUEST_TIMED_OUT')
     at.pass(100)
     at.send(first, write)()
   }
-  const onNewConnection = (at: Scene, first: PlayedConnection, write: Write): void => {
+  const onNewConnection = (at: Scene, first: FakeConnection, write: Write): void => {
     first.close()
     at.pass(100)
     at.send(at.connect('app', rdkafka), write)()
@@ -273,7 +273,7 @@ describe('a transactional id', () => {
     const at = scene()
     const [first, second, leader] = [at.connect('a', java), at.connect('b', java), at.brokers[1].connect('a', java)]
     let producerEpoch = 0
-    const claim = (connection: PlayedConnection, producerId = -1) =>
+    const claim = (connection: FakeConnection, producerId = -1) =>
       connection.ask(initProducerId, 4, { transactionalId, producerId })({ producerId: 7, producerEpoch: producerEpoch++ })
     const end = (committed: boolean) =>
       first.ask(endTxn, 3, { transactionalId, producerId: 7, producerEpoch: 0, committed })(fenced)

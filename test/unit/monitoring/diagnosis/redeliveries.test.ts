@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { levelsOf, type Stage, staged, topics } from './client-stage.ts'
 
 const tenRecords = batch(10)
 
-it.each<[string, number, number, (consumer: PlayedConsumer) => unknown, string]>([
+it.each<[string, number, number, (consumer: FakeConsumer) => unknown, string]>([
   ['kafkajs, whose handler throws', 5, 200, consumer => consumer.fetch(5, tenRecords), 'problem'],
   ['a library that prefetches', 5, 200, consumer => consumer.fetch(5, tenRecords).fetch(15), 'problem'],
   ['the same before its first commit', -1, 200, consumer => consumer.fetch(5, tenRecords).fetch(15), 'problem'],

@@ -10,7 +10,7 @@ import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/client
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
-import { createTopology } from '../../../helpers/streams-member.ts'
+import { createTopology } from '../../../helpers/clients/streams-member.ts'
 import { type Stage, staged, table } from './client-stage.ts'
 import { reading, startMs, two } from './group-samples.ts'
 

@@ -10,8 +10,8 @@ import {
 } from '../../../../src-main/monitoring/diagnosis/explanations/subjects.ts'
 import { noOddRecords } from '../../../../src-main/monitoring/diagnosis/records/odd-records.ts'
 import { describeGroupSuspects } from '../../../../src-main/monitoring/diagnosis/suspects/select-suspects.ts'
-import { buildFinding } from '../../../components/harness/findings.ts'
-import { batch, type PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import { buildFinding } from '../../../helpers/data/findings.ts'
+import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { produceTo, type Stage, staged, topics } from './client-stage.ts'
 
 interface Situation {
@@ -68,7 +68,7 @@ const streamTo = (topic: string): Situation => ({
     produceTo(stage.connect('a-StreamThread-1-producer', java), topic)
   },
 })
-function actLater(stage: Stage, consumer: PlayedConsumer, act: (consumer: PlayedConsumer) => unknown): void {
+function actLater(stage: Stage, consumer: FakeConsumer, act: (consumer: FakeConsumer) => unknown): void {
   stage.pass(40_000)
   act(consumer)
 }
@@ -167,7 +167,7 @@ it.each<[string, Situation, string | undefined]>([
   expect(observe(situation)).toBe(expected)
 })
 
-function consumeTwoPartitions(stage: Stage): PlayedConsumer {
+function consumeTwoPartitions(stage: Stage): FakeConsumer {
   const consumer = consume(stage).commit(10)
   consumer.partition = 1
   return consumer.fetch(0, batch(10))

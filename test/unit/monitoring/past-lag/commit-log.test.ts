@@ -3,7 +3,7 @@ import { groupMetadataRecord } from '../../../../broker-core/kafka/protocol/pers
 import * as consumer from '../../../../broker-core/kafka/protocol/persisted/group/consumer-group.ts'
 import * as streams from '../../../../broker-core/kafka/protocol/persisted/group/streams-group.ts'
 import { findCommitted, type GroupPast } from '../../../../src-main/monitoring/past-lag/commits/group-past.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { OffsetsLog, ordersId } from './offsets-log.ts'
 
 const listOffsetsAt = ({ partitions: [first] }: GroupPast, ...seconds: number[]) =>

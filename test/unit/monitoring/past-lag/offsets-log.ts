@@ -18,7 +18,7 @@ import { withSend } from '../../../../src-main/base/with-send.ts'
 import { loadGroupPast, loadPastOffsets } from '../../../../src-main/monitoring/past-lag/commits/commit-log.ts'
 import { BudgetExhausted } from '../../../../src-main/records/reading/background-reads.ts'
 import { createDenialCache } from '../../../../src-main/sampling/polling/denial-cache.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 
 const env = steadyEnv()
 export const ordersId = 'AAAAAAAAAAAAAAAAAAAAAg'

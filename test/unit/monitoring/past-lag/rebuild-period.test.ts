@@ -5,7 +5,7 @@ import type { CommitStep } from '../../../../src-main/monitoring/past-lag/commit
 import { PastLog } from '../../../../src-main/monitoring/past-lag/end-offsets/past-log.ts'
 import { markSkips } from '../../../../src-main/monitoring/past-lag/past-skips.ts'
 import { chooseStepMs } from '../../../../src-main/monitoring/past-lag/moments.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { every, type ModelRecord, TopicModel, toMs, toSeconds } from './topic-model.ts'
 
 const healthy = every(5, -58, 600)

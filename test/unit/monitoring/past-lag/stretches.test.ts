@@ -8,7 +8,7 @@ import { MemorySegment } from '../../../../src-main/sampling/lag-history/segment
 import type { StoredSample } from '../../../../src-main/sampling/lag-history/series-codec.ts'
 import { fillGaps } from '../../../../src-main/shared/past-lag.ts'
 import { dayMs, hourMs } from '../../../../src-main/shared/time/time-units.ts'
-import { createHistoryFolder } from '../../../helpers/lag-history.ts'
+import { createHistoryFolder } from '../../../helpers/data/lag-history.ts'
 
 const stepMs = 10_000
 

@@ -7,8 +7,8 @@ import { fullCoverage } from '../../../../src-main/contract/coverage.ts'
 import type { GroupOutcome, RecordOutcome } from '../../../../src-main/contract/views/record-history.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { EarlierRecords, LogAtOffset } from '../../../../src-main/monitoring/record-history/record-evidence.ts'
-import { batch, PlayedConsumer } from '../../../helpers/played-consumer.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { batch, FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 import { at, type Given, offset, type Play, setUp } from './history-stage.ts'
 
 const gone = (content: LogAtOffset['content'], startOffset = 0) => ({ log: { content, startOffset, leaderEpoch: null } })
@@ -18,10 +18,10 @@ const remote = { source: 'samples', observed: { brokers: [], sinceMs: null, know
 const jump = { topic: 'orders', partition: 0, sinceMs: 0, fromMs: 1, toMs: 2 }
 const stall = { offset: 5, sinceMs: 1, fix: null, earlier: 'none' } as const
 const stuckAt4 = (earlier: EarlierRecords) => ({ group: { committedOffset: 4, stall: { ...stall, offset: 4, earlier } } })
-const consume = (consumer: PlayedConsumer) => consumer.fetch(1, at(1, 9)).fetch(10)
+const consume = (consumer: FakeConsumer) => consumer.fetch(1, at(1, 9)).fetch(10)
 const nothing: Play = () => undefined
 
-function readCommitted(consumer: PlayedConsumer): PlayedConsumer {
+function readCommitted(consumer: FakeConsumer): FakeConsumer {
   consumer.settings.isolationLevel = 1
   return consumer
 }

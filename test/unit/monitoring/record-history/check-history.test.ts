@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { GroupHistory, HistoryEvent, RecordHistory } from '../../../../src-main/contract/views/record-history.ts'
-import { listFalseStatements } from '../../../helpers/record-history/check-history.ts'
-import { createClientLog } from '../../../helpers/record-history/client-log.ts'
+import { listFalseStatements } from '../../../helpers/checks/record-history/check-history.ts'
+import { createClientLog } from '../../../helpers/checks/record-history/client-log.ts'
 
 /** `web` produces offsets 0 and 1, and a member of `billing` receives and commits both. */
 const log = createClientLog('orders')

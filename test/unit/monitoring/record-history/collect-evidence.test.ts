@@ -5,8 +5,8 @@ import { offsetForLeaderEpoch } from '../../../../broker-core/kafka/protocol/mes
 import { searchCalls } from '../../../../src-main/contract/calls/search.ts'
 import { collectEvidence } from '../../../../src-main/monitoring/record-history/collect-evidence.ts'
 import { diagnosisTimeoutMs } from '../../../../src-main/monitoring/record-history/collect-groups.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 it.each([

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import type { HistoryHeadline } from '../../../../src-main/contract/views/record-history.ts'
-import type { PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import type { FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { at, finding, type Given, offset, type Play, setUp, type Stage } from './history-stage.ts'
 
 const committedAt = (committedOffset: number | null) => ({ group: { committedOffset } })
-const consume = (consumer: PlayedConsumer, from = 1) => consumer.fetch(from, at(1, 9)).fetch(10)
+const consume = (consumer: FakeConsumer, from = 1) => consumer.fetch(from, at(1, 9)).fetch(10)
 /** The default client id of kafkajs proves nothing. */
 const anonymous = (stage: Stage, group?: string) => stage.member('kafkajs', group)
 
 /** A second instance resumes at this offset, and commits everything. */
 const takeOver = (stage: Stage, from: number) => consume(stage.connect('kafkajs').join().resume(from), from).commit(10)
 
-function runFor(stage: Stage, consumer: PlayedConsumer, seconds: number): PlayedConsumer {
+function runFor(stage: Stage, consumer: FakeConsumer, seconds: number): FakeConsumer {
   for (let second = 0; second < seconds; second += 1) {
     stage.pass(1_000)
     consumer.beat()
@@ -98,7 +98,7 @@ const attributions: readonly Case[] = [
     'two such groups of which only one has received it',
     it => {
       const [one, other] = [it.connect('kafkajs'), it.connect('kafkajs', 'audit')].map(each => each.join().resume(1))
-      consume(one as PlayedConsumer)
+      consume(one as FakeConsumer)
       other?.fetch(1)
     },
     committedAt(1),

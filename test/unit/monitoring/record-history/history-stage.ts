@@ -6,8 +6,8 @@ import { stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch
 import type { Finding } from '../../../../src-main/contract/views/findings.ts'
 import { buildRecordHistory } from '../../../../src-main/monitoring/record-history/build-history.ts'
 import type { GroupState, LogAtOffset, RecordEvidence } from '../../../../src-main/monitoring/record-history/record-evidence.ts'
-import { batch, PlayedConsumer } from '../../../helpers/played-consumer.ts'
-import { playedTraffic } from '../../../helpers/played-traffic.ts'
+import { batch, FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
+import { createFakeTraffic } from '../../../helpers/fakes/fake-traffic.ts'
 
 export const offset = 5
 const named = { name: 'orders', topicId: zeroUuid }
@@ -60,7 +60,7 @@ export interface Given extends Partial<Omit<RecordEvidence, 'log'>> {
 /** Plays requests to the real trackers. `web` has produced offsets 1 to 9 of `orders-0`, and the history is that of offset 5. */
 export function setUp() {
   const topic = { topicId: 'first', partitions: [{ leaderEpoch: 0 }] }
-  const played = playedTraffic({}, name => (name === 'orders' ? topic : undefined))
+  const played = createFakeTraffic({}, name => (name === 'orders' ? topic : undefined))
   const web = played.connect('web')
   const send = (bytes: Uint8Array, baseOffset: number, error: KafkaErrorName = 'NONE', acks = -1) => {
     played.pass(1_000)
@@ -79,7 +79,7 @@ export function setUp() {
   send(at(1, 9), 1)
   const connect = (clientId = 'app', group = 'billing') => {
     played.pass(2_000)
-    return new PlayedConsumer(played, clientId, clientId === 'brokerbench' ? clientId : undefined, group)
+    return new FakeConsumer(played, clientId, clientId === 'brokerbench' ? clientId : undefined, group)
   }
   const explain = ({ log, group, ...given }: Given = {}) => {
     const position = given.position === undefined ? { partition: 0, offset, leaderEpoch: null } : given.position

@@ -4,7 +4,7 @@ import { searchCalls } from '../../../../src-main/contract/calls/search.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
 import { findIdenticalRecords } from '../../../../src-main/monitoring/record-history/identical-records.ts'
-import { preview, row } from '../../renderer/messages/row-fixtures.ts'
+import { preview, row } from '../../../helpers/data/record-rows.ts'
 
 const request = searchCalls['records.explain'].input.parse({ connection: 'local', topic: 't', record: { kind: 'key', key: 'k' } })
 const complete = row(0, 5, { key: preview('k'), value: preview('paid') })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { PlayedConsumer } from '../../../helpers/played-consumer.ts'
+import type { FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
 import { at, setUp, type Stage } from './history-stage.ts'
 
 /** A successor receives and commits offset 10. */
@@ -9,13 +9,13 @@ function restart({ connect, explain }: Stage) {
   return explain({ position, log: { highWatermark: 11, lastStableOffset: 11 }, group: { committedOffset: 11 } }).headline
 }
 
-function catchUp({ member, pass }: Stage): PlayedConsumer {
+function catchUp({ member, pass }: Stage): FakeConsumer {
   const consumer = member().fetch(1, at(1, 9)).commit(10)
   pass(3_000)
   return consumer.beat()
 }
 
-it.each<[string, (consumer: PlayedConsumer, stage: Stage) => unknown, string]>([
+it.each<[string, (consumer: FakeConsumer, stage: Stage) => unknown, string]>([
   ['leaves at once', it => it.leave().close(), 'info'],
   ['first waits for its other long polls', (it, { pass }) => [pass(7_000), it.leave().close()], 'info'],
   ['fetches again, and leaves without a commit', it => it.fetch(11).leave().close(), 'warn'],

@@ -9,7 +9,7 @@ import type { MetadataRecord, PartitionChangeRecord } from '../../../../broker-c
 import { openMetadataHistory } from '../../../../src-main/log-files/metadata/metadata-history.ts'
 import { MetadataReader } from '../../../../src-main/monitoring/timeline/from-metadata.ts'
 import { tailMetadataLog } from '../../../../src-main/monitoring/timeline/metadata-tail.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 import { noon } from './some-events.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'

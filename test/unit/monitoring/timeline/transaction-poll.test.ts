@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { describeTransactions } from '../../../../broker-core/kafka/protocol/messages/65-describe-transactions.ts'
 import { listTransactions } from '../../../../broker-core/kafka/protocol/messages/66-list-transactions.ts'
 import { TransactionPoll } from '../../../../src-main/monitoring/timeline/transaction-poll.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 
 const { signal } = new AbortController()
 const nowMs = 1_000_000

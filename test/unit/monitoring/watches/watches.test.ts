@@ -8,7 +8,7 @@ import type { Diagnosis, Finding, GroupDiagnosis } from '../../../../src-main/co
 import type { TailItem } from '../../../../src-main/contract/views/search.ts'
 import type { WatchSources } from '../../../../src-main/monitoring/watches/probes.ts'
 import { type ShowNotification, Watches } from '../../../../src-main/monitoring/watches/watches.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 
 const problem: WatchCondition = { kind: 'problem' }
 const caughtUp: WatchCondition = { kind: 'caught-up', group: 'billing' }

@@ -6,10 +6,10 @@ import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { compareTopics } from '../../../../src-main/records/compare/compare-topics.ts'
 import { concludeComparison } from '../../../../src-main/records/compare/conclude-comparison.ts'
 import { LinkHash } from '../../../../src-main/records/compare/link-hash.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
-import { env } from '../../kafka/wire/loopback.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { env } from '../../../helpers/system/loopback.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 type Options = Partial<InputOf<'records.compare'>> & { readonly recordsMax?: number }
 

@@ -11,10 +11,10 @@ import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { openKeys } from '../../../../src-main/records/keys/read-keys.ts'
 import { createKeyTables } from '../../../../src-main/records/keys/serve-keys.ts'
 import { exportKeys } from '../../../../src-main/api/workers/export-keys.ts'
-import { type SeededRandom, seededRandom } from '../../../simulation/sim-random.ts'
-import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { type SeededRandom, seededRandom } from '../../../helpers/simulation/sim-random.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient

@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { recordsCalls } from '../../../../src-main/contract/calls/records.ts'
 import { checkRequest } from '../../../../src-main/records/produce/write-check/check-request.ts'
 import { WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 
 const schema = { id: 1, subject: 't-value', version: 1, schema: '"string"' }
 const ruleSet = { domainRules: [{ name: 'encryptPii', type: 'ENCRYPT', mode: 'WRITE' }] }

@@ -5,8 +5,8 @@ import { initProducerId } from '../../../../broker-core/kafka/protocol/messages/
 import { readBatchHeader } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { contract } from '../../../../src-main/contract/contract.ts'
 import { produceOne } from '../../../../src-main/records/produce/produce-one.ts'
-import { scriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
-import { openEmptyCheck } from '../../../helpers/write-check.ts'
+import { scriptedCluster, zeroTopicId } from '../../../helpers/fakes/scripted-cluster.ts'
+import { openEmptyCheck } from '../../../helpers/app/write-check.ts'
 
 /** Sends one record to a leader that responds to each attempt with one of these errors. Returns what the leader received. */
 async function sent(verdicts: readonly KafkaErrorName[], ofIdentity: KafkaErrorName = 'NONE') {

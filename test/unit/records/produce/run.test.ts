@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { openEmptyCheck } from '../../../helpers/write-check.ts'
+import { openEmptyCheck } from '../../../helpers/app/write-check.ts'
 import { type ProduceManyRequest, sendAll } from '../../../../src-main/records/produce/run.ts'
 import { createRunCounts } from '../../../../src-main/records/produce/run-counts.ts'
 

@@ -10,9 +10,9 @@ import { createRunCounts } from '../../../../src-main/records/produce/run-counts
 import { RecordWriter, type WriterOptions } from '../../../../src-main/transfer/record-writer.ts'
 import { readByGlobalId } from '../../../../src-main/connections/registry/apicurio.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
-import { mockRegistry } from '../../../helpers/mock-registry.ts'
-import { startFakeRegistry } from '../../../helpers/serializers/fake-registries.ts'
-import { order, readRecording, rows } from '../../../helpers/serializers/table.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
+import { startFakeRegistry } from '../../../helpers/checks/serializers/fake-registries.ts'
+import { order, readRecording, rows } from '../../../helpers/checks/serializers/table.ts'
 
 const toAddress = (url: string) => ({ url, username: null, password: null })
 const openCheck = (url: string, recent: readonly WrittenBytes[], topic = 't', client = {} as KafkaClient) =>

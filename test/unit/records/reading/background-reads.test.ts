@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { readPartition } from '../../../../broker-core/client/reading/read-partition.ts'
 import { BudgetExhausted, createBackgroundClients } from '../../../../src-main/records/reading/background-reads.ts'
-import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 let cluster: ScriptedCluster

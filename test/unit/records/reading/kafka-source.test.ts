@@ -4,7 +4,7 @@ import { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.
 import { backwardCursor, forwardCursor, type PartitionCursor } from '../../../../src-main/records/reading/partition-cursor.ts'
 import { kafkaSource } from '../../../../src-main/records/reading/kafka-source.ts'
 import type { ReadLimits } from '../../../../src-main/records/reading/partition-source.ts'
-import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 let cluster: ScriptedCluster

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { TopicReader } from '../../../../src-main/records/reading/topic-reader.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 it.each([

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { batchHeaderBytes } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { type RemoteCache, VerifiedLogs } from '../../../../src-main/records/reading/cache/verified-logs.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 const logId = 7

@@ -21,9 +21,9 @@ import { scan, scanTopicSet } from '../../../../src-main/records/search/scan-loo
 import { computeStats } from '../../../../src-main/records/stats/compute-stats.ts'
 import type { PassContext } from '../../../../src-main/records/topic-set/topic-pass.ts'
 import { exportRecords } from '../../../../src-main/transfer/export/export.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
-import { env } from '../../kafka/wire/loopback.ts'
+import { env } from '../../../helpers/system/loopback.ts'
 
 const orderType = avro.Type.forSchema({
   type: 'record',

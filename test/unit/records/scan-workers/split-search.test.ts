@@ -11,9 +11,9 @@ import {
   describeSources,
 } from '../../../../src-main/formats/decoders/decoding-replica.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
-import { createFakeThreads } from '../../../helpers/scan-threads.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
+import { createFakeThreads } from '../../../helpers/fakes/scan-threads.ts'
 import {
   createPlainBatches,
   exportToText,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { findRegistryError, type RegistryClient } from '../../../../src-main/connections/registry/client.ts'
 import { checkSchema } from '../../../../src-main/records/schema-check/check-schema.ts'
-import { registryHere } from '../../../helpers/registry-here.ts'
+import { createInMemoryRegistryClient } from '../../../helpers/fakes/in-memory-registry-client.ts'
 
 const { signal } = new AbortController()
 type Field = { readonly name: string; readonly type: unknown; readonly default?: unknown }
@@ -13,7 +13,7 @@ const [id, total] = [
 
 /** A subject with two versions. */
 async function filled(level: string) {
-  const registry = registryHere()
+  const registry = createInMemoryRegistryClient()
   await registry.ask('PUT /config', { compatibility: 'NONE' })
   await registry.ask('POST /subjects/orders-value/versions', { schema: order(id) })
   await registry.ask('POST /subjects/orders-value/versions', { schema: order(id, total) })

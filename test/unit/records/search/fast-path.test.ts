@@ -12,7 +12,7 @@ import { createSampleGenerator } from '../../../../src-main/records/produce/samp
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { createFieldReader } from '../../../../src-main/records/search/record-field.ts'
 import { createViewCells } from '../../../../src-main/transfer/export/view-cells.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { searchBatch, withoutFieldSample } from './search-batch.ts'
 
 type Pick = <T>(items: readonly T[]) => T

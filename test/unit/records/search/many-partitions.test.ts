@@ -4,7 +4,7 @@ import { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.
 import { contract } from '../../../../src-main/contract/contract.ts'
 import { kafkaSource } from '../../../../src-main/records/reading/kafka-source.ts'
 import { computeHistogram, createHistogramCache } from '../../../../src-main/records/search/histogram.ts'
-import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 const { signal } = new AbortController()

@@ -12,7 +12,7 @@ import { recordRow } from '../../../../src-main/records/messages/record-row.ts'
 import { createTopicFormats } from '../../../../src-main/records/reading/topic-formats.ts'
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { scan } from '../../../../src-main/records/search/scan-loop.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 type Value = string | Buffer | null

@@ -5,7 +5,7 @@ import { filterToQuery } from '../../../../src-main/shared/query/query-text.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import type { Filter } from '../../../../src-main/records/search/filters/record-filter.ts'
-import { bulk, sampleCases } from '../../../helpers/bulk.ts'
+import { bulk, sampleCases } from '../../../helpers/project/bulk.ts'
 import { formats, modelQuery, order } from './query-model.ts'
 import { searchBatch, withoutFieldSample } from './search-batch.ts'
 

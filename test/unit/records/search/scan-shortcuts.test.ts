@@ -16,7 +16,7 @@ import { buildPathTree } from '../../../../src-main/formats/json/json-path.ts'
 import { DecompressAhead } from '../../../../src-main/records/search/decompress-ahead.ts'
 import { DistinctValues } from '../../../../src-main/records/stats/distinct-values.ts'
 import { ValueCounts } from '../../../../src-main/records/stats/value-counts.ts'
-import { env } from '../../kafka/wire/loopback.ts'
+import { env } from '../../../helpers/system/loopback.ts'
 
 describe('the shortcuts of a scan', () => {
   it('print numbers with the digits of the plain decoders', () => {

@@ -7,7 +7,7 @@ import { idIn, versionKey } from '../../../../src-main/formats/decoders/schemas/
 import type { RegisteredSchema, Schemas } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { mergeExplanations, withoutValues } from '../../../../src-main/shared/query/explanation.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { changes, createOrder, createVersion, type Has, type Pick } from './evolving-topics.ts'
 import { searchBatch } from './search-batch.ts'
 

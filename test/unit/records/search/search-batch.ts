@@ -3,7 +3,7 @@ import { encodeBatch, type RecordToWrite } from '../../../../broker-core/kafka/r
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import type { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { RecordSearch } from '../../../../src-main/records/search/record-search.ts'
-import { env } from '../../kafka/wire/loopback.ts'
+import { env } from '../../../helpers/system/loopback.ts'
 
 /** A search reads the clock often, and during a long computation the steady clock makes a system call each time. */
 const clock = { ...env.clock, monotonicMs: () => performance.now() }

@@ -6,7 +6,7 @@ import { resolveStart, type StartOffsetsRequest } from '../../../../src-main/rec
 import { inTimeRange, lateOffsets } from '../../../../src-main/records/reading/time-range.ts'
 import { countNewRecords } from '../../../../src-main/records/search/new-records.ts'
 import { type RecordSelection, resolveSelection } from '../../../../src-main/records/search/record-selection.ts'
-import { scriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, zeroTopicId } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 /** The timestamps of each partition's records. */

@@ -10,7 +10,7 @@ import { needleSearch } from '../../../../src-main/records/search/screens/needle
 import { asciiFolds, foldCase, foldPattern } from '../../../../src-main/shared/text/fold-case.ts'
 import { createRowTest } from '../../../../src-main/shared/text/text-search.ts'
 import { searchBatch, withoutFieldSample } from './search-batch.ts'
-import { sampleCases } from '../../../helpers/bulk.ts'
+import { sampleCases } from '../../../helpers/project/bulk.ts'
 
 const hex = (digits: string) => Buffer.from(digits, 'hex')
 const avro = (type: unknown): RegisteredSchema => ({

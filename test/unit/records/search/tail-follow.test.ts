@@ -7,10 +7,10 @@ import { createSearch } from '../../../../src-main/records/search/record-selecti
 import { TailQueue } from '../../../../src-main/records/search/tail-queue.ts'
 import { newTailState } from '../../../../src-main/records/search/tail-state.ts'
 import { followTopic } from '../../../../src-main/records/search/follow-topic.ts'
-import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 import { soon } from '../../client/soon.ts'
-import { env } from '../../kafka/wire/loopback.ts'
+import { env } from '../../../helpers/system/loopback.ts'
 import { listGaps } from '../../../../src-main/contract/coverage.ts'
 import type { Isolation } from '../../../../src-main/records/reading/partition-source.ts'
 

@@ -4,7 +4,7 @@ import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { newTailState } from '../../../../src-main/records/search/tail-state.ts'
 import { TailQueue } from '../../../../src-main/records/search/tail-queue.ts'
 import { TailBacklog } from '../../../../src-main/records/topic-set/tail-backlog.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 
 const record = (offset: number, value: Uint8Array | null): LogRecord => ({
   offset,

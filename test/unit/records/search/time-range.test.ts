@@ -14,10 +14,10 @@ import { createRecordSessions } from '../../../../src-main/records/messages/reco
 import { scan } from '../../../../src-main/records/search/scan-loop.ts'
 import type { TransferProgress } from '../../../../src-main/contract/views/transfer.ts'
 import { exportRecords } from '../../../../src-main/transfer/export/export.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
-import type { ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
+import type { ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
-import { env } from '../../kafka/wire/loopback.ts'
+import { env } from '../../../helpers/system/loopback.ts'
 import { parseSelection } from '../../../../src-main/cli/own/records/selection-options.ts'
 
 const at = (time: string): number => (time === '--:--' ? -1 : Date.parse(`2026-03-10T${time}:00Z`))

@@ -11,7 +11,7 @@ import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { resolveStart } from '../../../../src-main/records/reading/start-offsets.ts'
 import { scan } from '../../../../src-main/records/search/scan-loop.ts'
 import { exportRecords } from '../../../../src-main/transfer/export/export.ts'
-import { scriptedCluster, type ScriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 let cluster: ScriptedCluster

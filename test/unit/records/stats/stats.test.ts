@@ -26,7 +26,7 @@ import { StatsGroupSummary } from '../../../../src-main/records/stats/group-summ
 import { LatestRecords } from '../../../../src-main/records/stats/latest-records.ts'
 import { NumberSummary } from '../../../../src-main/records/stats/number-summary.ts'
 import { ValueCounts } from '../../../../src-main/records/stats/value-counts.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })

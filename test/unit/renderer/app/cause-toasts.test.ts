@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { isResolved } from '../../../../src-renderer/app/toast-list.tsx'
 import { showToast, useToasts } from '../../../../src-renderer/widgets/dialogs/toasts.ts'
-import { buildFinding } from '../../../components/harness/findings.ts'
+import { buildFinding } from '../../../helpers/data/findings.ts'
 
 it('shows one toast for a cause that several brokers report', () => {
   const cause = { finding: 'no-controller', atMs: 0 }

@@ -5,11 +5,11 @@ import { noMetadata } from '../../../../broker-core/client/metadata/cluster-meta
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import type { ConnectionMonitor } from '../../../../src-main/sampling/connection-monitor.ts'
 import { startSampler } from '../../../../src-main/sampling/cluster-sampler.ts'
-import { createFakeProbe } from '../../../helpers/fake-probe.ts'
+import { createFakeProbe } from '../../../helpers/fakes/fake-probe.ts'
 import { createTopicDetailsCache } from '../../../../src-main/sampling/topics/topic-details-cache.ts'
 import { diffTopicList, topicsPerPart, watchTopics } from '../../../../src-main/admin/topics/list-topics.ts'
 import { topicListBuilder } from '../../../../src-renderer/bridge/topic-list.ts'
-import { ManualTime } from '../../../helpers/manual-time.ts'
+import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 
 const topic = (name: string, records: number | null): TopicSummary => ({
   name,

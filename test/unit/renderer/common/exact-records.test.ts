@@ -27,8 +27,8 @@ import {
   applyDraft,
   recordInput,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
-import { decoderOfFiles } from '../../../helpers/decoder-files.ts'
-import { glueFramed } from '../../../helpers/fake-glue.ts'
+import { decoderOfFiles } from '../../../helpers/data/decoder-files.ts'
+import { glueFramed } from '../../../helpers/fakes/fake-glue.ts'
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
 const choices: readonly DecoderChoice[] = ['auto', ...decodersInMenu, 'skip-1>auto', 'base64>json']

@@ -17,7 +17,7 @@ import {
   readNodeText,
 } from '../../../../src-renderer/features/inspector/field-nodes.ts'
 import { formatNodeTerm } from '../../../../src-renderer/features/inspector/field-term.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
 
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })

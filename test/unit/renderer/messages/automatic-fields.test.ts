@@ -13,7 +13,7 @@ import { emptyProfile, extendProfile } from '../../../../src-renderer/features/m
 import { listValuePreview, listHeaderPreview } from '../../../../src-renderer/features/messages/grid/columns/field-previews.ts'
 import { readCellText, readKeyText } from '../../../../src-renderer/features/messages/grid/columns/row-fields.ts'
 import { firstVisibleIndex } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
-import { preview, row } from './row-fixtures.ts'
+import { preview, row } from '../../../helpers/data/record-rows.ts'
 
 const firstMs = Date.UTC(2026, 0, 1)
 const decoding = newDecoding({ topic: 'events', key: 'auto', value: 'auto' })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { emptyProfile, extendProfile } from '../../../../src-renderer/features/messages/grid/columns/column-profile.ts'
 import { fitColumns } from '../../../../src-renderer/features/messages/grid/columns/fit-columns.ts'
-import { preview, row } from './row-fixtures.ts'
+import { preview, row } from '../../../helpers/data/record-rows.ts'
 
 const firstMs = Date.UTC(2026, 0, 1)
 const createRow = (offset: number, value: object, key: string | null = null) =>

@@ -32,7 +32,7 @@ import { isAllToday } from '../../../../src-renderer/features/messages/grid/show
 import { createRowTest } from '../../../../src-main/shared/text/text-search.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { sortMessages } from '../../../../src-renderer/features/messages/grid/sort-messages.ts'
-import { preview, row } from './row-fixtures.ts'
+import { preview, row } from '../../../helpers/data/record-rows.ts'
 
 const rowsMatching = (rows: readonly RecordRow[], text: string, timeZone: string) =>
   rows.filter(createRowTest({ text, byWords: true, timeZone }))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { positionOfRow, moveAnchor, emptyWindow } from '../../../../src-renderer/features/messages/reading/row-window.ts'
-import { row } from './row-fixtures.ts'
+import { row } from '../../../helpers/data/record-rows.ts'
 
 const session: RecordSession = {
   session: 's',

@@ -7,7 +7,7 @@ import {
   kcatLine,
 } from '../../../../src-renderer/features/messages/row-menu/row-copies.ts'
 import { recordEnvelope } from '../../../../src-renderer/common/records/record-envelope.ts'
-import { runShell } from '../../../helpers/platform.ts'
+import { runShell } from '../../../helpers/system/platform.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 const record: RecordWithBytes = {

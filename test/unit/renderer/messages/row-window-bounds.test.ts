@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { PageBoundary, RecordPage, RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { emptyWindow, rowKey, rowsHeldMax, withPage } from '../../../../src-renderer/features/messages/reading/row-window.ts'
 import type { RowWindow } from '../../../../src-renderer/features/messages/reading/row-window.ts'
-import { row } from './row-fixtures.ts'
+import { row } from '../../../helpers/data/record-rows.ts'
 
 const partitions = [0, 2, 5]
 const perPartition = 6_000

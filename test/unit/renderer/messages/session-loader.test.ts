@@ -4,7 +4,7 @@ import { FailureError } from '../../../../src-main/contract/failure.ts'
 import type { RecordPage } from '../../../../src-main/contract/views/records.ts'
 import { sessionLoader } from '../../../../src-renderer/features/messages/reading/session-loader.ts'
 import type { ReadContext } from '../../../../src-renderer/features/messages/reading/read-context.ts'
-import { row } from './row-fixtures.ts'
+import { row } from '../../../helpers/data/record-rows.ts'
 import { createGap } from '../../../../src-main/shared/gaps.ts'
 import { listGaps } from '../../../../src-main/contract/coverage.ts'
 

@@ -14,7 +14,7 @@ import { measureWaits, summarizeMatches } from '../../../../src-renderer/feature
 import { routeFromLink, toLinkPage } from '../../../../src-renderer/navigation/link-route.ts'
 import { routeFromHash, routeToHash } from '../../../../src-renderer/navigation/route.ts'
 import { formatTopicSetTitle, toTopicSetRoute, tryCompilePattern } from '../../../../src-renderer/navigation/topic-set.ts'
-import { row } from './row-fixtures.ts'
+import { row } from '../../../helpers/data/record-rows.ts'
 
 it('names the longest wait of a complete result, and ignores unusable timestamps', () => {
   const atMs = Date.UTC(2026, 0)

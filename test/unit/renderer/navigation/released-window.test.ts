@@ -1,7 +1,7 @@
 import { assert, expect, it } from 'vitest'
 import { locateWorkspace, WindowFile } from '../../../../src-main/settings/workspace-files.ts'
 import { parseWindow, serializeWindow } from '../../../../src-renderer/app/tabs/saved-window.ts'
-import { copyReleasedAppFiles } from '../../../helpers/released-app-files.ts'
+import { copyReleasedAppFiles } from '../../../helpers/releases/released-app-files.ts'
 
 it.each([
   ['the local cluster', undefined],

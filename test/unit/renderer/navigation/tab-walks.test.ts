@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import type { RouteOf } from '../../../../src-renderer/navigation/pages.ts'
 import { listEntries } from '../../../../src-renderer/navigation/tab-history.ts'
 import * as real from '../../../../src-renderer/navigation/tabs.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { bindInTab, clearWindow, fields, restartWindow, saveWindow, startWindow } from './test-window.ts'
 
 type Link = RouteOf<'topic'>

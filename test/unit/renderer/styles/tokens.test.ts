@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { projectFolder } from '../../../tidy/source-files.ts'
+import { projectFolder } from '../../../helpers/project/source-files.ts'
 
 const css = readFileSync(join(projectFolder, 'src-renderer', 'styles', 'tokens.css'), 'utf8')
 const blockOf = (selector: string) => css.slice(css.indexOf(`${selector} {`)).split('}')[0] ?? ''

@@ -7,9 +7,9 @@ import { type Lag, toLag } from '../../../../src-main/contract/lag.ts'
 import { limitPartitions } from '../../../../src-main/shared/lag-partitions.ts'
 import { dayMs, hourMs, minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { createGroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { createHistoryFolder, fakeTracker, nameOfPartition, type TestStore } from '../../../helpers/lag-history.ts'
-import { checkAgainstModel } from '../../../helpers/lag-history-model.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import { createHistoryFolder, fakeTracker, nameOfPartition, type TestStore } from '../../../helpers/data/lag-history.ts'
+import { checkAgainstModel } from '../../../helpers/checks/lag-history-model.ts'
 
 const noon = Date.parse('2026-11-21T12:00:00Z')
 const always = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER, max: 1_000 }

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { dayMs, hourMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { LagHistory, Stall } from '../../../../src-main/contract/views/groups.ts'
 import type { TimelineLag } from '../../../../src-main/contract/views/timeline.ts'
-import { createHistoryFolder } from '../../../helpers/lag-history.ts'
+import { createHistoryFolder } from '../../../helpers/data/lag-history.ts'
 
 const midnight = Date.parse('2026-11-21T00:00:00Z')
 const period = { fromMs: midnight - hourMs, toMs: midnight + hourMs, max: 5_000 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { decodePartitionLags, decodePartitionList } from '../../../../src-main/sampling/lag-history/series-codec.ts'
-import { createHistoryFolder } from '../../../helpers/lag-history.ts'
+import { createHistoryFolder } from '../../../helpers/data/lag-history.ts'
 
 const period = { fromMs: Date.parse('2026-11-17T00:00:00Z'), toMs: Date.parse('2026-11-21T13:00:00Z'), max: 5_000 }
 

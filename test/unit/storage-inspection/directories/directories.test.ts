@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { DirectoriesItem, DirectoryEntry } from '../../../../src-main/contract/views/directories.ts'
 import { classifyEntry, watchDirectories } from '../../../../src-main/storage-inspection/directories/watch-directories.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 
 const recording = unpackRecording('kafka')
 afterAll(() => recording.remove())

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { CompactionForecast, CompactionForecastItem } from '../../../../src-main/contract/views/forecast.ts'
 import { forecastCompaction } from '../../../../src-main/storage-inspection/forecast/compaction-forecast.ts'
 import type { CompactionRequest } from '../../../../src-main/storage-inspection/forecast/compaction-forecast.ts'
-import { readAll, type StoredRecord } from '../../broker/storage/storage-env.ts'
+import { readAll, type StoredRecord } from '../../../helpers/fakes/storage-env.ts'
 import { randomLog, smallSegments, steps, type RandomLog } from './random-log.ts'
 
 const { signal } = new AbortController()

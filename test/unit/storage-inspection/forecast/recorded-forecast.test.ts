@@ -14,8 +14,8 @@ import type { ForecastSources } from '../../../../src-main/storage-inspection/fo
 import { SegmentTimes } from '../../../../src-main/storage-inspection/forecast/stored-replica.ts'
 import { forecastStorage } from '../../../../src-main/storage-inspection/forecast/storage-forecast.ts'
 import { forecastTopic } from '../../../../src-main/storage-inspection/forecast/topic-forecast.ts'
-import { firstMs, unpackRecording, type RecordedBy } from '../../../helpers/recorded-directories.ts'
-import { readAll } from '../../broker/storage/storage-env.ts'
+import { firstMs, unpackRecording, type RecordedBy } from '../../../helpers/data/recorded-directories.ts'
+import { readAll } from '../../../helpers/fakes/storage-env.ts'
 
 const { signal } = new AbortController()
 const settings = {

@@ -20,11 +20,11 @@ import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { FailureError } from '../../../../src-main/contract/failure.ts'
 import { LogDirectoryError } from '../../../../src-main/log-files/log-roots.ts'
-import { bulk } from '../../../helpers/bulk.ts'
-import { oldMessage } from '../../../helpers/old-messages.ts'
-import { openDirectoryCalls, type DirectoryCalls } from '../../../helpers/directory-calls.ts'
-import { findAll, firstMs, writePartition, type FoundPartition } from '../../../helpers/stored-partition.ts'
-import { linkToFile } from '../../../helpers/platform.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
+import { oldMessage } from '../../../helpers/data/old-messages.ts'
+import { openDirectoryCalls, type DirectoryCalls } from '../../../helpers/app/directory-calls.ts'
+import { findAll, firstMs, writePartition, type FoundPartition } from '../../../helpers/data/stored-partition.ts'
+import { linkToFile } from '../../../helpers/system/platform.ts'
 
 const stored = writePartition(40)
 afterAll(() => stored.remove())

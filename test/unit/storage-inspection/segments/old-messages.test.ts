@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { openDirectoryCalls, type DirectoryCalls } from '../../../helpers/directory-calls.ts'
-import { compressedMessages, oldMessage } from '../../../helpers/old-messages.ts'
+import { openDirectoryCalls, type DirectoryCalls } from '../../../helpers/app/directory-calls.ts'
+import { compressedMessages, oldMessage } from '../../../helpers/data/old-messages.ts'
 
 const messages = Array.from({ length: 9 }, (_, offset) => ({
   magic: 1 as const,

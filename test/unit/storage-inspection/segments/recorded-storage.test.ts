@@ -10,7 +10,7 @@ import { readBatchWindow } from '../../../../src-main/storage-inspection/segment
 import { explainSeek } from '../../../../src-main/storage-inspection/segments/explain-seek.ts'
 import { readPartitionStorage } from '../../../../src-main/storage-inspection/segments/partition-storage.ts'
 import { segmentFile, segmentFiles, segmentsFrom } from '../../../../src-main/storage-inspection/segments/stored-segments.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 
 const recording = unpackRecording('kafka')
 afterAll(() => recording.remove())

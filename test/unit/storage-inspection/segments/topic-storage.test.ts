@@ -6,7 +6,7 @@ import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { createDirectoryNetwork } from '../../../../src-main/log-files/directory-network.ts'
 import { openDirectoryFiles } from '../../../../src-main/log-files/opened-directory.ts'
 import { runsOf, watchTopicStorage } from '../../../../src-main/storage-inspection/segments/topic-storage.ts'
-import { unpackRecording } from '../../../helpers/recorded-directories.ts'
+import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
 
 const recording = unpackRecording('kafka')
 afterAll(() => recording.remove())

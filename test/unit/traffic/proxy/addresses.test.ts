@@ -12,9 +12,9 @@ import { shareFetch } from '../../../../broker-core/kafka/protocol/messages/78-s
 import { shareAcknowledge } from '../../../../broker-core/kafka/protocol/messages/79-share-acknowledge.ts'
 import { allApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import { addressFields } from '../../../../broker-core/traffic/proxy/addresses.ts'
-import { freePortRun } from '../../../helpers/free-ports.ts'
-import { proxyTo, rawClient, requestBytes, scriptedBroker, scriptedScene } from '../../../helpers/proxy-scene.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { freePortRun } from '../../../helpers/system/free-ports.ts'
+import { proxyTo, rawClient, requestBytes, scriptedBroker, startScriptedProxy } from '../../../helpers/clusters/scripted-proxy.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 
 /** The clock advances a minute on every read, so the proxy requests fresh metadata for each connection. */
 function fastClockEnv() {
@@ -55,7 +55,7 @@ const addressCases: readonly [string, Api, number[], (node: Node) => object][] =
 it.each(addressCases)(
   '%s names a new broker by a port that is open already, and changes nothing else',
   async (_, api, versions, naming) => {
-    const { broker, client, portOf } = await scriptedScene()
+    const { broker, client, portOf } = await startScriptedProxy()
     for (const [index, version] of versions.entries()) {
       const nodeId = 10 + version
       broker.script = ({ answer }) => answer(api, naming({ nodeId, host: 'inside.invalid', port: 9092 }))
@@ -87,7 +87,7 @@ it('every API whose response has a port is rewritten, unless it is a quorum API'
 })
 
 it('a Fetch response keeps its records and unknown tags when its addresses are rewritten', async () => {
-  const { broker, client, portOf } = await scriptedScene()
+  const { broker, client, portOf } = await startScriptedProxy()
   const records = { chunks: [new Uint8Array(300_000).map((_, at) => at)], sizeBytes: 300_000 }
   const none = { epoch: -1, endOffset: -1 }
   const offsets = { highWatermark: 1, lastStableOffset: 1, logStartOffset: 0, divergingEpoch: none, snapshotId: none }
@@ -108,7 +108,7 @@ it('a Fetch response keeps its records and unknown tags when its addresses are r
 })
 
 it('the addresses of controllers and of a missing coordinator are not rewritten', async () => {
-  const { broker, client, proxy } = await scriptedScene()
+  const { broker, client, proxy } = await startScriptedProxy()
   const brokers = [{ brokerId: 3000, host: 'controller.invalid', port: 9093, rack: null, isFenced: false }]
   broker.script = ({ answer }) => answer(describeCluster, { endpointType: 2, brokers })
   expect((await client.call(describeCluster, 2, { endpointType: 2 })).brokers).toEqual(brokers)
@@ -118,7 +118,7 @@ it('the addresses of controllers and of a missing coordinator are not rewritten'
 })
 
 it('never forwards a request or response that may have addresses but cannot be decoded', async () => {
-  const { broker, client, portOf, notices } = await scriptedScene()
+  const { broker, client, portOf, notices } = await startScriptedProxy()
   broker.script = ({ socket }) => socket.write(Uint8Array.of(0, 0, 0, 6, 0, 0, 0, 1, 0, 9))
   await expect(client.call(metadata, 1)).rejects.toThrow('closed')
   const second = await rawClient(portOf(1))
@@ -129,7 +129,7 @@ it('never forwards a request or response that may have addresses but cannot be d
 })
 
 it('lowers the offered versions only of APIs with addresses, and keeps Produce 0', async () => {
-  const { broker, client } = await scriptedScene()
+  const { broker, client } = await startScriptedProxy()
   const offer = (apiKey: number, maxVersion: number, minVersion = 0) => ({ apiKey, minVersion, maxVersion })
   broker.script = ({ answer }) =>
     answer(apiVersions, { apiKeys: [offer(0, 30), offer(1, 11, 4), offer(12, 30), offer(78, 30, 29), offer(900, 1)] })
@@ -143,7 +143,7 @@ it('lowers the offered versions only of APIs with addresses, and keeps Produce 0
 })
 
 it('an ApiVersions request that is too new for the broker or the proxy gets a version 0 error response', async () => {
-  const { broker, client } = await scriptedScene()
+  const { broker, client } = await startScriptedProxy()
   const refusal = (maxVersion: number) => ({ errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion }] })
   broker.script = ({ answer }) => answer(apiVersions, refusal(2), 0)
   expect(await client.call(apiVersions, 4)).toMatchObject(refusal(2))
@@ -203,7 +203,7 @@ it.each([
 it('reports the traffic of a port that is first used later as complete since the proxy started', async () => {
   const env = steadyEnv()
   let nowMs = 1_000
-  const { proxy } = await scriptedScene({}, { ...env, clock: { ...env.clock, nowMs: () => nowMs } })
+  const { proxy } = await startScriptedProxy({}, { ...env, clock: { ...env.clock, nowMs: () => nowMs } })
   nowMs = 9_000
   expect(proxy.traffic(7).history(null).sinceMs).toBe(1_000)
 })

@@ -17,9 +17,9 @@ import type { Fault } from '../../../../broker-core/traffic/faults/fault.ts'
 import { closeTimeoutMs } from '../../../../broker-core/traffic/proxy/broker-link.ts'
 import { evictAfterMs } from '../../../../broker-core/traffic/proxy/frame-budget.ts'
 import { validateProxyFault } from '../../../../broker-core/traffic/faults/validate-fault.ts'
-import { batchOf } from '../../../helpers/broker-conversation.ts'
-import { namedById, rawClient, requestBytes, scriptedScene } from '../../../helpers/proxy-scene.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { batchOf } from '../../../helpers/clients/broker-requests.ts'
+import { namedById, rawClient, requestBytes, startScriptedProxy } from '../../../helpers/clusters/scripted-proxy.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 
 function written(acks: number, value = 'x') {
   const batch = batchOf([value])
@@ -29,7 +29,7 @@ function written(acks: number, value = 'x') {
 const active = (fault: Fault, id = 1) => ({ id, fault, cells: new Int32Array(2) })
 
 it('WIRE-13: expects no response to acks=0, even in old versions, and forwards unknown APIs as bytes', async () => {
-  const { broker, client } = await scriptedScene()
+  const { broker, client } = await startScriptedProxy()
   const answer = Uint8Array.of(0, 0, 0, 77, 1, 2, 3)
   broker.script = ({ header, socket }) => header.apiKey === 900 && socket.write(Uint8Array.of(0, 0, 0, 7, ...answer))
   client.send(produce, 9, { ...written(0), transactionalId: 'before-acks' })
@@ -41,7 +41,7 @@ it('WIRE-13: expects no response to acks=0, even in old versions, and forwards u
 
 describe('closing', () => {
   it('forwards everything that a producer sent before it disconnected', async () => {
-    const { broker, client } = await scriptedScene()
+    const { broker, client } = await startScriptedProxy()
     const values = Array.from({ length: 200 }, (_, index) => `<${index}>`.padEnd(index % 20 === 0 ? 400_000 : 5_000))
     for (const value of values) client.send(produce, 9, written(0, value))
     client.socket.end()
@@ -52,14 +52,14 @@ describe('closing', () => {
   })
 
   it('closes the broker connection as soon as the client disconnects, even while a request is waiting', async () => {
-    const { broker, client } = await scriptedScene()
+    const { broker, client } = await startScriptedProxy()
     client.send(heartbeat, 0)
     client.socket.end()
     await expect.poll(() => broker.asked[0]?.socket.readableEnded, { timeout: closeTimeoutMs / 2 }).toBe(true)
   })
 
   it('delivers the last response when the broker closes the connection', async () => {
-    const { broker, client } = await scriptedScene()
+    const { broker, client } = await startScriptedProxy()
     broker.script = ({ answer, socket }) => {
       answer(syncGroup, { assignment: new Uint8Array(5_000_000) })
       socket.end()
@@ -69,7 +69,7 @@ describe('closing', () => {
   })
 
   it('forwards a TCP reset as a reset, in both directions', async () => {
-    const { broker, client, portOf } = await scriptedScene()
+    const { broker, client, portOf } = await startScriptedProxy()
     broker.script = ({ socket }) => socket.resetAndDestroy()
     client.send(heartbeat, 0)
     expect(await client.closed).toBe('ECONNRESET')
@@ -80,14 +80,14 @@ describe('closing', () => {
   })
 
   it('disconnects from a broker that responds with the wrong correlation id', async () => {
-    const { broker, client } = await scriptedScene()
+    const { broker, client } = await startScriptedProxy()
     broker.script = ({ socket }) => socket.write(Uint8Array.of(0, 0, 0, 6, 0, 0, 0, 99, 0, 0))
     await expect(client.call(heartbeat, 0)).rejects.toThrow('closed')
   })
 })
 
 it('recognizes TLS, HTTP and absurd frame sizes, and forwards none of them', async () => {
-  const { broker, client, portOf, notices } = await scriptedScene()
+  const { broker, client, portOf, notices } = await startScriptedProxy()
   const address = { host: '127.0.0.1', port: portOf(-1) }
   await once(connectTls(address), 'error')
   const browser = connect(address)
@@ -113,7 +113,7 @@ describe('the budget for large responses', () => {
     const evictions: (() => void)[] = []
     const after: typeof env.timers.after = (ms, run) =>
       ms === evictAfterMs ? (evictions.push(run), () => {}) : env.timers.after(ms, run)
-    const scene = await scriptedScene({ budgetBytes: 1.5 * sizeBytes }, { ...env, timers: { ...env.timers, after } })
+    const scene = await startScriptedProxy({ budgetBytes: 1.5 * sizeBytes }, { ...env, timers: { ...env.timers, after } })
     const { broker, client, portOf } = scene
     broker.script = ({ header, answer }) =>
       header.apiKey === heartbeat.key ? answer(heartbeat, {}) : answer(syncGroup, { assignment })
@@ -147,7 +147,7 @@ describe('a read-only connection', () => {
   const readOnly = { isReadOnly: () => true }
 
   it('forwards only requests that read', async () => {
-    const { broker, portOf } = await scriptedScene(readOnly)
+    const { broker, portOf } = await startScriptedProxy(readOnly)
     broker.script = ({ socket }) => socket.end()
     for (const api of allApis) {
       const client = await rawClient(portOf(1))
@@ -161,7 +161,7 @@ describe('a read-only connection', () => {
   })
 
   it('rejects writes with an authorization error', async () => {
-    const { client, notices } = await scriptedScene(readOnly)
+    const { client, notices } = await startScriptedProxy(readOnly)
     const { responses } = await client.call(produce, 9, written(-1))
     expect(errorName(responses[0]?.partitionResponses[0]?.errorCode ?? 0)).toBe('TOPIC_AUTHORIZATION_FAILED')
     expect(errorName((await client.call(heartbeat, 0)).errorCode)).toBe('GROUP_AUTHORIZATION_FAILED')
@@ -177,14 +177,14 @@ describe('a read-only connection', () => {
     ['the Fetch of a follower', client => client.send(fetch, 12, { replicaId: 2 })],
     ['the newer Fetch of a follower', client => client.send(fetch, 15, { replicaState: { replicaId: 2, replicaEpoch: 1 } })],
   ])('closes the connection for %s', async (_, send) => {
-    const { broker, client } = await scriptedScene(readOnly)
+    const { broker, client } = await startScriptedProxy(readOnly)
     send(client)
     await client.closed
     expect(broker.asked).toEqual([])
   })
 
   it('lets no version of Metadata create a topic, and offers no version that it cannot decode', async () => {
-    const { broker, client, portOf } = await scriptedScene(readOnly)
+    const { broker, client, portOf } = await startScriptedProxy(readOnly)
     const brokers = broker.brokers.map(it => ({ ...it, rack: null }))
     broker.script = ({ answer }) => answer(metadata, { brokers })
     const topics = [{ name: 'new', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }]
@@ -202,7 +202,7 @@ describe('a read-only connection', () => {
 
 describe('faults', () => {
   it('WIRE-07: a delayed response holds back an injected one that follows it', async () => {
-    const { broker, client, proxy } = await scriptedScene()
+    const { broker, client, proxy } = await startScriptedProxy()
     const delay = active({ api: 'Heartbeat', delay: '1m' })
     proxy.setFaults([delay, active({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' }, 2)])
     broker.script = ({ answer }) => {
@@ -216,7 +216,7 @@ describe('faults', () => {
   })
 
   it('an error for acks=0 closes the connection, and no later request is applied', async () => {
-    const { broker, client, proxy } = await scriptedScene()
+    const { broker, client, proxy } = await startScriptedProxy()
     proxy.setFaults([active({ api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER', count: 1 })])
     client.socket.cork()
     for (let count = 0; count < 2; count += 1) client.send(produce, 9, written(0))
@@ -226,7 +226,7 @@ describe('faults', () => {
   })
 
   it('looks up the name of a topic that it has seen only by its id', async () => {
-    const { broker, client, proxy } = await scriptedScene()
+    const { broker, client, proxy } = await startScriptedProxy()
     proxy.setFaults([active({ api: 'Produce', topic: namedById.name, error: 'NOT_ENOUGH_REPLICAS' })])
     broker.script = ({ answer }) => answer(produce, {})
     await expect

@@ -3,9 +3,9 @@ import { mappedNetwork, parseAddressMapping, reachableEndpoint } from '../../../
 import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { saslAuthenticate } from '../../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { createInMemoryClusterPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
-import { freePortRun } from '../../../helpers/free-ports.ts'
-import { proxyTo, rawClient, type ScriptedBroker, scriptedBroker } from '../../../helpers/proxy-scene.ts'
-import { steadyEnv } from '../../../helpers/steady-env.ts'
+import { freePortRun } from '../../../helpers/system/free-ports.ts'
+import { proxyTo, rawClient, type ScriptedBroker, scriptedBroker } from '../../../helpers/clusters/scripted-proxy.ts'
+import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 
 const namesBoth = /now leads to cluster new instead of cluster scripted/
 

@@ -9,8 +9,8 @@ import {
   canaryShapes,
   createCanaryRecords,
   protoType,
-} from '../../../helpers/canary-records.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+} from '../../../helpers/data/canary-records.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { findPlaceholderReason, javaHash, maskAll, maskerOf, recordOf, registryOf, textOf, topicOf } from './masked.ts'
 
 const schemas = registryOf(...canarySchemas.map(it => [it.type, it.schema] as const))

@@ -6,7 +6,7 @@ import { PseudonymCache } from '../../../../src-main/transfer/masking/pseudonyms
 import { Splices } from '../../../../src-main/transfer/masking/formats/splices.ts'
 import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 import { maskAll, maskerOf, recordOf, rulesOf, runs, secret, surveyOf, textOf, topicOf } from './masked.ts'
 
 const timeMs = Date.UTC(2026, 2, 9)

@@ -18,8 +18,8 @@ import { openBundle } from '../../../../src-main/transfer/slices/bundle/open-bun
 import { PieceCollector } from '../../../../src-main/transfer/slices/bundle/piece-collector.ts'
 import type { Slice } from '../../../../src-main/transfer/slices/bundle/slice.ts'
 import { openStaged, createStagingWriter } from '../../../../src-main/transfer/slices/bundle/staged-slice.ts'
-import { batchAt, codecs, contentsOf, topicOf, writeBundle, type Written } from '../../../helpers/made-slice.ts'
-import { bulk } from '../../../helpers/bulk.ts'
+import { batchAt, codecs, contentsOf, topicOf, writeBundle, type Written } from '../../../helpers/data/slices.ts'
+import { bulk } from '../../../helpers/project/bulk.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-bundle-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

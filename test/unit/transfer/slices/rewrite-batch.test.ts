@@ -10,7 +10,7 @@ import {
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 import { cutBatch, rewriteBatch } from '../../../../src-main/transfer/slices/rewrite-batch.ts'
-import { codecs } from '../../../helpers/made-slice.ts'
+import { codecs } from '../../../helpers/data/slices.ts'
 
 const baseOffset = 48_000
 const bytes = fc.option(fc.uint8Array({ maxLength: 200 }))

@@ -2,13 +2,13 @@ import { expect, it } from 'vitest'
 import { guidKey, idKey } from '../../../../src-main/formats/decoders/schemas/schema-keys.ts'
 import { HttpError } from '../../../../src-main/connections/http/http-error.ts'
 import { schemasById } from '../../../../src-main/connections/registry/schemas-by-id.ts'
-import { registryHere } from '../../../helpers/registry-here.ts'
+import { createInMemoryRegistryClient } from '../../../helpers/fakes/in-memory-registry-client.ts'
 
 const { signal } = new AbortController()
 const recordOf = (name: string, type: string) => JSON.stringify({ type: 'record', name, fields: [{ name: 'it', type }] })
 
 it('fetches a schema after those that it refers to, by id or GUID, with its subjects', async () => {
-  const { client, ask } = registryHere()
+  const { client, ask } = createInMemoryRegistryClient()
   const references = [{ name: 'Money', subject: 'money', version: 1 }]
   await ask('POST /subjects/unused/versions', { schema: '"string"' })
   await ask('POST /subjects/money/versions', { schema: recordOf('Money', 'long') })

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { beat, Consumer, consumerGround, converge, describeGroup } from './consumer-ground.ts'
+import { beat, Consumer, createConsumerFixture, converge, describeGroup } from './consumer-fixture.ts'
 import {
   commit,
   committed,
-  groupGround,
-  type GroupGround,
+  createGroupFixture,
+  type GroupFixture,
   groupId,
   heartbeat,
   type InGroup,
@@ -14,14 +14,14 @@ import {
   stateOf,
   sync,
   watch,
-} from './group-ground.ts'
+} from './group-fixture.ts'
 
 const errorOf = (reply: string | readonly string[]): string | undefined => (typeof reply === 'string' ? reply : reply[0])
 const strangers = 50_000
 
 /** A stable group of a static and a dynamic member, with a committed offset. */
-async function arranged(): Promise<{ readonly at: GroupGround; readonly fixed: InGroup; readonly free: InGroup }> {
-  const at = await groupGround()
+async function arranged(): Promise<{ readonly at: GroupFixture; readonly fixed: InGroup; readonly free: InGroup }> {
+  const at = await createGroupFixture()
   const joins = [watch(join(at, { groupInstanceId: 'fixed', apiVersion: 9 })), watch(join(at))]
   await at.time.advance(at.settings.initialRebalanceDelayMs * 2)
   const [fixed, free] = joins.map(({ value }) => ({ memberId: value!.memberId, generationId: value!.generationId }))
@@ -35,11 +35,11 @@ async function arranged(): Promise<{ readonly at: GroupGround; readonly fixed: I
 }
 
 /** Everything about the group that anybody can see, and how much is written of it. */
-async function picture(at: GroupGround): Promise<unknown> {
+async function picture(at: GroupFixture): Promise<unknown> {
   return [await now(at, at.coordinator.describeGroup(groupId)), await committed(at), at.facts.logEndOffset]
 }
 
-type Ask = (at: GroupGround, fixed: InGroup, free: InGroup) => Promise<string | undefined>
+type Ask = (at: GroupFixture, fixed: InGroup, free: InGroup) => Promise<string | undefined>
 
 describe('invalid input gets the exact error and leaves the group as it was', () => {
   const table: readonly (readonly [rule: string, what: string, error: string, ask: Ask])[] = [
@@ -153,7 +153,7 @@ describe('invalid input gets the exact error and leaves the group as it was', ()
   })
 
   it('GRP-09: a leader that assigns to fifty thousand unknown members only reaches its own', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joined = watch(join(at))
     await at.time.advance(at.settings.initialRebalanceDelayMs)
     const member = { memberId: joined.value!.memberId, generationId: joined.value!.generationId }
@@ -165,7 +165,7 @@ describe('invalid input gets the exact error and leaves the group as it was', ()
   })
 
   it('GRP-09: an assignment that is too large for a record is refused, and a smaller one is accepted', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joined = watch(join(at))
     await at.time.advance(at.settings.initialRebalanceDelayMs)
     const member = { memberId: joined.value!.memberId, generationId: joined.value!.generationId }
@@ -176,7 +176,7 @@ describe('invalid input gets the exact error and leaves the group as it was', ()
   })
 
   it('GRP-07: a leader that never syncs is removed, and the group continues without it', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joins = [watch(join(at, { rebalanceTimeoutMs: 10_000 })), watch(join(at, { rebalanceTimeoutMs: 10_000 }))]
     await at.time.advance(at.settings.initialRebalanceDelayMs * 2)
     const leaderId = joins[0]!.value!.leader
@@ -195,7 +195,7 @@ describe('invalid input gets the exact error and leaves the group as it was', ()
 
 describe('invalid input to a group of the consumer protocol', () => {
   it('CG-07, CG-09, OFF-08: gets the exact error and leaves the group as it was', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const [one, two] = [new Consumer(at, 'm1', { instanceId: 'fixed' }), new Consumer(at, 'm2')]
     await converge(one, two)
     await now(at, commit(at, 5, { memberId: 'm2', generationId: two.epoch, apiVersion: 9 }))

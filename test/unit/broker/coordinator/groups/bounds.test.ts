@@ -5,16 +5,16 @@ import {
   groupsPerPartitionMax,
   membersPerGroupMax,
 } from '../../../../../broker-core/broker/coordinator/groups/settings.ts'
-import { FakeMetadata } from '../ground.ts'
-import { bulk } from '../../../../helpers/bulk.ts'
-import { consumerGround } from './consumer-ground.ts'
-import { groupGround, groupId, join, now, stateOf } from './group-ground.ts'
+import { FakeMetadata } from '../../../../helpers/fakes/coordinator-ports.ts'
+import { bulk } from '../../../../helpers/project/bulk.ts'
+import { createConsumerFixture } from './consumer-fixture.ts'
+import { createGroupFixture, groupId, join, now, stateOf } from './group-fixture.ts'
 
 const filters = { states: new Set<string>(), types: new Set<string>() }
 
 describe('limits of groups', () => {
   it('assigned but unused member ids leave nothing behind', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     for (let i = 0; i < 50; i++) await now(at, join(at, { groupId: `idle-${i}`, apiVersion: 9 }))
     expect((await now(at, at.coordinator.listGroups(filters))).groups.length).toBe(50)
     await at.time.advance(10_001)
@@ -23,7 +23,7 @@ describe('limits of groups', () => {
   })
 
   it('a group has a maximum of members, including assigned ids', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joins = Array.from({ length: membersPerGroupMax }, () => join(at, { apiVersion: 9 }))
     expect((await now(at, Promise.all(joins))).every(({ error }) => error === 'MEMBER_ID_REQUIRED')).toBe(true)
     expect((await now(at, join(at, { apiVersion: 9 }))).error).toBe('GROUP_MAX_SIZE_REACHED')
@@ -31,7 +31,7 @@ describe('limits of groups', () => {
   })
 
   it('the metadata of a member is limited to what a record can hold', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const protocols = [
       { name: 'range', metadata: new Uint8Array(600_000) },
       { name: 'other', metadata: new Uint8Array(600_000) },
@@ -68,7 +68,7 @@ describe('limits of groups', () => {
   })
 
   it('requests beyond the waiting limit must be tried again', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     at.facts.commitsAtOnce = false
     const joins = Array.from({ length: 20_100 }, (_, index) => join(at, { groupId: `g${index % 50}`, memberId: 'nobody' }))
     const errors = new Map<string, number>()
@@ -83,11 +83,11 @@ describe('limits of groups', () => {
   })
 
   it('CG-10: a pattern that many members share is matched once, and they settle', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const memberCount = bulk(20, 200)
     at.metadata.put('wide', 2 * memberCount)
     const listed = vi.spyOn(at.metadata, 'topicNames')
-    const { Consumer, converge, describeGroup } = await import('./consumer-ground.ts')
+    const { Consumer, converge, describeGroup } = await import('./consumer-fixture.ts')
     const members = Array.from(
       { length: memberCount },
       (_, index) => new Consumer(at, `m${index}`, { subscribedTopicRegex: 'w.*', subscribedTopicNames: null }),

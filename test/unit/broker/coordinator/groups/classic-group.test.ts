@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import {
   commit,
   committed,
-  groupGround,
-  type GroupGround,
+  createGroupFixture,
+  type GroupFixture,
   heartbeat,
   type InGroup,
   join,
@@ -14,10 +14,10 @@ import {
   sync,
   text,
   watch,
-} from './group-ground.ts'
+} from './group-fixture.ts'
 
 /** Brings a group into a state in which `member` is one that the coordinator knows, except in Empty. */
-const arrangements: Readonly<Record<string, (at: GroupGround) => Promise<InGroup>>> = {
+const arrangements: Readonly<Record<string, (at: GroupFixture) => Promise<InGroup>>> = {
   async Empty(at) {
     const [member] = await stableGroup(at)
     await now(at, leave(at, member!))
@@ -40,8 +40,8 @@ const arrangements: Readonly<Record<string, (at: GroupGround) => Promise<InGroup
   },
 }
 
-const inState = async (state: string): Promise<{ at: GroupGround; member: InGroup }> => {
-  const at = await groupGround()
+const inState = async (state: string): Promise<{ at: GroupFixture; member: InGroup }> => {
+  const at = await createGroupFixture()
   const member = await arrangements[state]!(at)
   expect(await stateOf(at)).toBe(state)
   return { at, member }
@@ -62,7 +62,7 @@ describe('classic groups: the response to each request in each state', () => {
     ['OffsetCommit without a member', 'NONE', 'UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID'],
     ['DeleteGroups', 'NONE', 'NON_EMPTY_GROUP', 'NON_EMPTY_GROUP', 'NON_EMPTY_GROUP'],
   ]
-  const requests: Readonly<Record<string, (at: GroupGround, member: InGroup) => Promise<string | undefined>>> = {
+  const requests: Readonly<Record<string, (at: GroupFixture, member: InGroup) => Promise<string | undefined>>> = {
     JoinGroup: async (at, { memberId }) => (await join(at, { memberId })).error,
     SyncGroup: async (at, member) => (await sync(at, member)).error,
     Heartbeat: heartbeat,
@@ -92,7 +92,7 @@ const one = (reply: string | readonly string[]): string | undefined => (typeof r
 
 describe('the join phase', () => {
   it('GRP-01: the first join waits for the initial delay, and each new join extends it', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const first = watch(join(at))
     await at.time.advance(2_000)
     const second = watch(join(at))
@@ -104,7 +104,7 @@ describe('the join phase', () => {
   })
 
   it('GRP-01: it is never extended beyond the rebalance timeout', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const first = watch(join(at, { rebalanceTimeoutMs: 5_000 }))
     for (let waited = 0; waited < 5_000; waited += 1_000) {
       expect(first.isThere).toBe(false)
@@ -115,7 +115,7 @@ describe('the join phase', () => {
   })
 
   it('GRP-02: version 4 first gets its member id; an unused id expires with the session timeout', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const { error, memberId } = await now(at, join(at, { apiVersion: 4, clientId: 'app' }))
     expect(error).toBe('MEMBER_ID_REQUIRED')
     expect(memberId).toMatch(/^app-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/)
@@ -124,14 +124,14 @@ describe('the join phase', () => {
   })
 
   it('GRP-02: a member with its assigned id is accepted', async () => {
-    const at = await groupGround({ initialRebalanceDelayMs: 0 })
+    const at = await createGroupFixture({ initialRebalanceDelayMs: 0 })
     const { memberId } = await now(at, join(at, { apiVersion: 9 }))
     const joined = await now(at, join(at, { apiVersion: 9, memberId }))
     expect(joined).toMatchObject({ error: 'NONE', memberId, leader: memberId, generationId: 1, protocolName: 'range' })
   })
 
   it('GRP-03: a member that does not join again is removed after the rebalance timeout', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [first, second] = await stableGroup(at, 2, { rebalanceTimeoutMs: 7_000 })
     const rejoined = watch(join(at, { memberId: first!.memberId, rebalanceTimeoutMs: 7_000 }))
     await at.time.advance(5_000)
@@ -144,7 +144,7 @@ describe('the join phase', () => {
   })
 
   it('GRP-04: selects the protocol with most votes among those that all support; only the leader gets the members', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const named = (...names: string[]) => ({ protocols: names.map(name => ({ name, metadata: new Uint8Array([1]) })) })
     const joins = [named('a', 'b', 'c'), named('b', 'a'), named('b', 'a', 'd')].map(options => watch(join(at, options)))
     await at.time.advance(6_000)
@@ -155,7 +155,7 @@ describe('the join phase', () => {
   })
 
   it('GRP-04: the generation rises each time, and a leader that rejoins stays leader', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [leader, other] = await stableGroup(at, 2)
     const second = watch(join(at, { memberId: other!.memberId, topics: ['payments'] }))
     const first = watch(join(at, { memberId: leader!.memberId }))
@@ -173,14 +173,14 @@ describe('the join phase', () => {
     ['INCONSISTENT_GROUP_PROTOCOL', { protocolType: 'connect' }],
     ['INCONSISTENT_GROUP_PROTOCOL', { protocols: [{ name: 'other', metadata: new Uint8Array() }] }],
   ] as const)('GRP-05: %s for %o', async (error, options) => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await stableGroup(at)
     expect((await now(at, join(at, options))).error).toBe(error)
     expect(await stateOf(at)).toBe('Stable')
   })
 
   it('GRP-05: a full group refuses one more and stays as it is', async () => {
-    const at = await groupGround({ groupSizeMax: 2 })
+    const at = await createGroupFixture({ groupSizeMax: 2 })
     await stableGroup(at, 2)
     expect((await now(at, join(at))).error).toBe('GROUP_MAX_SIZE_REACHED')
     expect(await stateOf(at)).toBe('Stable')
@@ -189,7 +189,7 @@ describe('the join phase', () => {
 
 describe('the sync phase', () => {
   it('GRP-07: a member that does not sync in time is removed, and the others rebalance', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joins = [0, 1].map(() => watch(join(at, { rebalanceTimeoutMs: 8_000, sessionTimeoutMs: 30_000 })))
     await at.time.advance(6_000)
     const [leader, lazy] = joins.map(({ value }) => value!)
@@ -200,7 +200,7 @@ describe('the sync phase', () => {
   })
 
   it('GRP-09: followers wait for the leader; a member without partitions gets an empty assignment', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joins = [0, 1].map(() => watch(join(at)))
     await at.time.advance(6_000)
     const [leader, follower] = joins.map(({ value }) => value!)
@@ -212,7 +212,7 @@ describe('the sync phase', () => {
   })
 
   it('GRP-13: members get an assignment only after it is committed', async () => {
-    const at = await groupGround({ initialRebalanceDelayMs: 0 })
+    const at = await createGroupFixture({ initialRebalanceDelayMs: 0 })
     const joined = await now(at, join(at))
     at.facts.commitsAtOnce = false
     const synced = watch(sync(at, joined, { [joined.memberId]: 'all' }))
@@ -224,7 +224,7 @@ describe('the sync phase', () => {
   })
 
   it('GRP-13: when the log would refuse, the group stays as it was, and the coordinator is not available', async () => {
-    const at = await groupGround({ initialRebalanceDelayMs: 0 })
+    const at = await createGroupFixture({ initialRebalanceDelayMs: 0 })
     const joined = await now(at, join(at))
     at.facts.refuses = 'NOT_ENOUGH_REPLICAS'
     expect((await now(at, sync(at, joined, { [joined.memberId]: 'all' }))).error).toBe('COORDINATOR_NOT_AVAILABLE')
@@ -236,7 +236,7 @@ describe('the sync phase', () => {
 
 describe('members come and go', () => {
   it('GRP-08: a silent member is removed after its session timeout', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [first, second] = await stableGroup(at, 2)
     await at.time.advance(9_000)
     expect(await now(at, heartbeat(at, first!))).toBe('NONE')
@@ -246,7 +246,7 @@ describe('members come and go', () => {
   })
 
   it('GRP-08: the last one leaving makes the group Empty in a new generation', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [only] = await stableGroup(at)
     expect(await now(at, leave(at, only!))).toMatchObject({ error: 'NONE', members: [{ error: 'NONE' }] })
     expect(await stateOf(at)).toBe('Empty')
@@ -256,7 +256,7 @@ describe('members come and go', () => {
   })
 
   it('GRP-08: a member that waits in the join phase stays alive, however long it takes', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [first, second] = await stableGroup(at, 2)
     const rejoined = watch(join(at, { memberId: first!.memberId }))
     for (let i = 0; i < 6; i++) {
@@ -271,7 +271,7 @@ describe('members come and go', () => {
   })
 
   it('a commit keeps its member alive', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [first] = await stableGroup(at)
     for (let i = 0; i < 4; i++) {
       await at.time.advance(6_000)
@@ -284,7 +284,7 @@ describe('members come and go', () => {
 describe('static members (KIP-345)', () => {
   const instance = { groupInstanceId: 'instance-1' }
 
-  async function stableStatic(at: GroupGround): Promise<InGroup> {
+  async function stableStatic(at: GroupFixture): Promise<InGroup> {
     const joined = watch(join(at, { ...instance, apiVersion: 9 }))
     await at.time.advance(3_000)
     const member = { ...instance, memberId: joined.value!.memberId, generationId: joined.value!.generationId }
@@ -293,7 +293,7 @@ describe('static members (KIP-345)', () => {
   }
 
   it('GRP-10: when it returns without a member id it keeps generation and assignment, and the old id is fenced', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const old = await stableStatic(at)
     const back = await now(at, join(at, { ...instance, apiVersion: 9 }))
     expect(back).toMatchObject({ error: 'NONE', generationId: old.generationId, skipAssignment: true, leader: back.memberId })
@@ -305,14 +305,14 @@ describe('static members (KIP-345)', () => {
   })
 
   it('GRP-10: before KIP-814 the leader is named by its former id, so that it does not assign again', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const old = await stableStatic(at)
     const back = await now(at, join(at, { ...instance, apiVersion: 8 }))
     expect(back).toMatchObject({ error: 'NONE', leader: old.memberId, members: [], skipAssignment: false })
   })
 
   it('GRP-10: the replacement survives a failover', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await stableStatic(at)
     const back = await now(at, join(at, { ...instance, apiVersion: 9 }))
     await at.failover()
@@ -320,7 +320,7 @@ describe('static members (KIP-345)', () => {
   })
 
   it('GRP-10, GRP-11: an administrator removes it by instance id alone', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await stableStatic(at)
     expect((await now(at, leave(at, { memberId: '', groupInstanceId: 'other' }))).members[0]?.error).toBe('UNKNOWN_MEMBER_ID')
     expect((await now(at, leave(at, { memberId: '', ...instance }))).members[0]?.error).toBe('NONE')
@@ -328,13 +328,13 @@ describe('static members (KIP-345)', () => {
   })
 
   it('GRP-12: an unused instance id is unknown', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const member = await stableStatic(at)
     expect(await now(at, heartbeat(at, { ...member, groupInstanceId: 'nobody' }))).toBe('UNKNOWN_MEMBER_ID')
   })
 
   it('GRP-03: an absent static member stays in the next generation', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const timeouts = { rebalanceTimeoutMs: 6_000, sessionTimeoutMs: 30_000 }
     const joined = watch(join(at, { ...instance, ...timeouts }))
     await at.time.advance(3_000)
@@ -348,7 +348,7 @@ describe('static members (KIP-345)', () => {
   })
 
   it('GRP-10: a returning leader still leads, with its new id', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const joins = [instance, {}].map(options => watch(join(at, { ...options, apiVersion: 3 })))
     await at.time.advance(6_000)
     const [leader, follower] = joins.map(({ value }) => value!)
@@ -362,7 +362,7 @@ describe('static members (KIP-345)', () => {
   })
 
   it('GRP-12: a request that waits with an instance id that is taken over is fenced', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const first = watch(join(at, instance))
     await at.time.advance(1_000)
     const second = watch(join(at, instance))
@@ -375,7 +375,7 @@ describe('static members (KIP-345)', () => {
 
 describe('failover', () => {
   it('GRP-13: members continue in the same generation with the same assignments', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const members = await stableGroup(at, 3)
     await at.failover()
     expect(await stateOf(at)).toBe('Stable')
@@ -386,7 +386,7 @@ describe('failover', () => {
   })
 
   it('GRP-13: the next coordinator does not know an assignment that was not committed', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [leader, follower] = await stableGroup(at, 2)
     at.facts.commitsAtOnce = false
     const rejoins = [follower!, leader!].map(({ memberId }) => watch(join(at, { memberId, topics: ['payments'] })))
@@ -400,7 +400,7 @@ describe('failover', () => {
   })
 
   it('GRP-03, GRP-05, GRP-13: a group that is now above the limit rebalances, and only the allowed number stays', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const members = await stableGroup(at, 3)
     await at.failover({ withUncommitted: true, settings: { groupSizeMax: 2 } })
     expect(await now(at, heartbeat(at, members[0]!))).toBe('REBALANCE_IN_PROGRESS')
@@ -411,7 +411,7 @@ describe('failover', () => {
   })
 
   it('GRP-13: silent members are removed after the failover as well', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await stableGroup(at, 2)
     await at.failover()
     await at.time.advance(10_001)

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import type { JoinReply, SyncReply } from '../../../../../broker-core/broker/coordinator/groups/classic/classic-group.ts'
 import type { KafkaErrorName } from '../../../../../broker-core/kafka/model/kafka-errors.ts'
 import {
-  groupGround,
-  type GroupGround,
+  createGroupFixture,
+  type GroupFixture,
   heartbeat,
   join,
   leave,
@@ -14,7 +14,7 @@ import {
   text,
   type Watched,
   watch,
-} from './group-ground.ts'
+} from './group-fixture.ts'
 
 /** What leaders handed out in a generation; leaders of one generation are counted. */
 interface Book {
@@ -25,7 +25,7 @@ interface Book {
 
 /** A member as clients are: one request at a time, and an answer decides what comes next. */
 class Client {
-  readonly #at: GroupGround
+  readonly #at: GroupFixture
   readonly #book: Book
   readonly #apiVersion: number
   memberId = ''
@@ -35,7 +35,7 @@ class Client {
   #asked: Watched<unknown> | undefined
   #joined: JoinReply | undefined
 
-  constructor(at: GroupGround, book: Book, apiVersion: number) {
+  constructor(at: GroupFixture, book: Book, apiVersion: number) {
     this.#at = at
     this.#book = book
     this.#apiVersion = apiVersion
@@ -133,7 +133,7 @@ const step = fc.oneof(
 )
 
 async function apply(
-  at: GroupGround,
+  at: GroupFixture,
   clients: readonly Client[],
   book: Book,
   { kind, who: index }: { kind: string; who: number },
@@ -154,7 +154,7 @@ describe('classic groups under random clients', () => {
   it("GRP-04, GRP-09, GRP-13: one leader per generation, every member gets the leader's assignment, and the group settles", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), fc.constantFrom(3, 9), async (steps, apiVersion) => {
-        const at = await groupGround({ initialRebalanceDelayMs: 1_000 })
+        const at = await createGroupFixture({ initialRebalanceDelayMs: 1_000 })
         const leaders = new Map<number, Set<string>>()
         const book: Book = { leaders, forget: () => leaders.clear() }
         const clients = Array.from({ length: 4 }, () => new Client(at, book, apiVersion))

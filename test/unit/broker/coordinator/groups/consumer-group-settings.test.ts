@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { Consumer, consumerGround, converge, describeGroup } from './consumer-ground.ts'
-import { groupId } from './group-ground.ts'
+import { Consumer, createConsumerFixture, converge, describeGroup } from './consumer-fixture.ts'
+import { groupId } from './group-fixture.ts'
 
 describe('configuration of a group', () => {
   it.each([
@@ -9,7 +9,7 @@ describe('configuration of a group', () => {
     ['above them', '999999', '999999', 60_000, 15_000],
     ['no numbers', 'soon', '', 45_000, 5_000],
   ])('CG-13: session timeout and heartbeat interval %s', async (_what, session, interval, sessionMs, intervalMs) => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const configs = new Map([
       ['consumer.session.timeout.ms', session],
       ['consumer.heartbeat.interval.ms', interval],
@@ -24,7 +24,7 @@ describe('configuration of a group', () => {
 })
 
 describe('the interval between assignments', () => {
-  const partitionsOfTwo = async (at: Awaited<ReturnType<typeof consumerGround>>, waitMs: number) => {
+  const partitionsOfTwo = async (at: Awaited<ReturnType<typeof createConsumerFixture>>, waitMs: number) => {
     const [first, second] = [new Consumer(at, 'm1'), new Consumer(at, 'm2')]
     await first.beat()
     await second.beat()
@@ -35,16 +35,16 @@ describe('the interval between assignments', () => {
 
   it('CG-04: a member that joins within it gets its share afterwards, and at once without one', async () => {
     const consumerAssignmentIntervalMs = () => 2_000
-    expect(await partitionsOfTwo(await consumerGround({ consumerAssignmentIntervalMs }), 1_000)).toEqual([6, 0])
-    expect(await partitionsOfTwo(await consumerGround({ consumerAssignmentIntervalMs }), 2_000)).toEqual([3, 3])
-    expect(await partitionsOfTwo(await consumerGround(), 0)).toEqual([3, 3])
+    expect(await partitionsOfTwo(await createConsumerFixture({ consumerAssignmentIntervalMs }), 1_000)).toEqual([6, 0])
+    expect(await partitionsOfTwo(await createConsumerFixture({ consumerAssignmentIntervalMs }), 2_000)).toEqual([3, 3])
+    expect(await partitionsOfTwo(await createConsumerFixture(), 0)).toEqual([3, 3])
   })
 
   it("CG-13: a group has its own interval, within the broker's limits", async () => {
-    const at = await consumerGround({ consumerAssignmentIntervalMsMax: 3_000 })
+    const at = await createConsumerFixture({ consumerAssignmentIntervalMsMax: 3_000 })
     at.metadata.groupConfigs.set(groupId, new Map([['consumer.assignment.interval.ms', '9000']]))
     expect(await partitionsOfTwo(at, 2_999)).toEqual([6, 0])
-    const other = await consumerGround({ consumerAssignmentIntervalMsMax: 3_000 })
+    const other = await createConsumerFixture({ consumerAssignmentIntervalMsMax: 3_000 })
     other.metadata.groupConfigs.set(groupId, new Map([['consumer.assignment.interval.ms', '9000']]))
     expect(await partitionsOfTwo(other, 3_000)).toEqual([3, 3])
   })

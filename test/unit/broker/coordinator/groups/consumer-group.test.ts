@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeGroupFact } from '../../../../../broker-core/broker/coordinator/groups/records.ts'
 import { encodeBatch } from '../../../../../broker-core/kafka/records/batch-writer.ts'
-import { beat, Consumer, consumerGround, converge, describeGroup, joinWishes } from './consumer-ground.ts'
-import { commit, committed, groupId, join, now, stableGroup, stateOf } from './group-ground.ts'
+import { beat, Consumer, createConsumerFixture, converge, describeGroup, joinWishes } from './consumer-fixture.ts'
+import { commit, committed, groupId, join, now, stableGroup, stateOf } from './group-fixture.ts'
 
 const errorOf = (reply: string | readonly string[]): string | undefined => (typeof reply === 'string' ? reply : reply[0])
 
@@ -25,21 +25,21 @@ describe('requests', () => {
     ['an unknown member', { memberId: 'stranger', memberEpoch: 1 }, 'UNKNOWN_MEMBER_ID'],
     ['an epoch ahead', { memberEpoch: 9 }, 'FENCED_MEMBER_EPOCH'],
   ])('CG-01, CG-02, CG-04, CG-07, CG-10: %s', async (_what, wishes, error) => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     await new Consumer(at, 'm1').beat()
     expect((await beat(at, { ...joinWishes, ...wishes })).error).toBe(error)
     expect((await describeGroup(at)).members.length).toBe(1)
   })
 
   it('CG-01: version 0 gets its member id from the coordinator', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const reply = await beat(at, { ...joinWishes, memberId: '', apiVersion: 0 })
     expect(reply).toMatchObject({ error: 'NONE', memberEpoch: 1, heartbeatIntervalMs: 5_000 })
     expect(reply.memberId).toMatch(/^[A-Za-z0-9_-]{22}$/)
   })
 
   it('CG-08: the assignment is sent after a join, a change, or a full request, and not otherwise', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const joined = await beat(at, joinWishes)
     expect(joined.assignment?.[0]?.partitions).toEqual([0, 1, 2, 3, 4, 5])
     expect((await beat(at, { memberEpoch: 1 })).assignment).toBeNull()
@@ -48,13 +48,13 @@ describe('requests', () => {
   })
 
   it('the protocol can be switched off for the cluster', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     at.metadata.features.set('group.version', 0)
     expect((await beat(at, joinWishes)).error).toBe('UNSUPPORTED_VERSION')
   })
 
   it('a full group refuses one more', async () => {
-    const at = await consumerGround({ consumerGroupSizeMax: 1 })
+    const at = await createConsumerFixture({ consumerGroupSizeMax: 1 })
     await new Consumer(at, 'm1').beat()
     expect((await new Consumer(at, 'm2').beat()).error).toBe('GROUP_MAX_SIZE_REACHED')
   })
@@ -62,7 +62,7 @@ describe('requests', () => {
 
 describe('reconciliation', () => {
   it('CG-05: a member gives a partition up before the next one gets it; no partition is shared', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const first = new Consumer(at, 'm1')
     await first.beat()
     const second = new Consumer(at, 'm2')
@@ -82,7 +82,7 @@ describe('reconciliation', () => {
   })
 
   it('CG-03, CG-12: epochs rise with subscriptions, members and topics, and with nothing else', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     await member.beat()
     const epoch = async () => (await describeGroup(at)).epoch
@@ -104,7 +104,7 @@ describe('reconciliation', () => {
   })
 
   it('CG-06: a member that does not give up in time is fenced, and a silent one is removed', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const stubborn = new Consumer(at, 'm1')
     await stubborn.beat()
     const second = new Consumer(at, 'm2')
@@ -123,7 +123,7 @@ describe('reconciliation', () => {
   })
 
   it('CG-06: a member in contact is not removed for heartbeats that the log refused', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     await member.beat()
     at.facts.refuses = 'NOT_ENOUGH_REPLICAS'
@@ -144,7 +144,7 @@ describe('reconciliation', () => {
   })
 
   it('CG-07: a lost response does not matter while the member has only assigned partitions', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const first = new Consumer(at, 'm1')
     await first.beat()
     await new Consumer(at, 'm2').beat()
@@ -158,7 +158,7 @@ describe('reconciliation', () => {
   })
 
   it('CG-01: a member that joins again with its old id gets its partitions back', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     await member.beat()
     member.epoch = 0
@@ -177,7 +177,7 @@ describe('reconciliation', () => {
     )
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), fc.constantFrom('uniform', 'range'), async (steps, serverAssignor) => {
-        const at = await consumerGround()
+        const at = await createConsumerFixture()
         at.metadata.put('bills', 3)
         const topics = [['orders'], ['orders', 'bills'], ['bills']]
         const members = topics
@@ -243,14 +243,14 @@ function expectNobodyShares(members: readonly Consumer[]): void {
 
 describe('the protocol of consumer groups', () => {
   it('is refused when group.coordinator.rebalance.protocols does not contain it', async () => {
-    const at = await consumerGround({ hasConsumerProtocol: false })
+    const at = await createConsumerFixture({ hasConsumerProtocol: false })
     expect(await new Consumer(at, 'm1').beat()).toMatchObject({ error: 'UNSUPPORTED_VERSION' })
   })
 })
 
 describe('static members', () => {
   it('CG-09: the instance id is in use until it is released, and the replacement takes over', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const first = new Consumer(at, 'm1', { instanceId: 'i1' })
     await first.beat()
     const other = new Consumer(at, 'm2')
@@ -268,7 +268,7 @@ describe('static members', () => {
   })
 
   it('CG-09: a member that left temporarily and does not return is removed', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     await new Consumer(at, 'm1', { instanceId: 'i1' }).beat()
     await beat(at, { memberId: 'm1', memberEpoch: -2, instanceId: 'i1' })
     expect((await describeGroup(at)).members.length).toBe(1)
@@ -279,7 +279,7 @@ describe('static members', () => {
 
 describe('regular expressions', () => {
   it('CG-10: matching topics are subscribed to, also those created later', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     at.metadata.put('log-a', 2)
     const member = new Consumer(at, 'm1', { subscribedTopicNames: null, subscribedTopicRegex: 'log-.*' })
     await member.beat()
@@ -294,7 +294,7 @@ describe('regular expressions', () => {
 
 describe('state that lasts', () => {
   it('CG-10, INT-03: a pattern in the log that is too large here matches nothing, and the group continues', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     await member.beat()
     const stranger = { instanceId: null, rackId: null, clientId: 'c', clientHost: '/h', rebalanceTimeoutMs: 9_000 }
@@ -310,7 +310,7 @@ describe('state that lasts', () => {
   })
 
   it('CG-05, GRP-13: members continue after a failover without a rebalance', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const members = [new Consumer(at, 'm1'), new Consumer(at, 'm2', { subscribedTopicNames: null, subscribedTopicRegex: 'o.*' })]
     await converge(...members)
     const before = await describeGroup(at)
@@ -324,7 +324,7 @@ describe('state that lasts', () => {
   })
 
   it('GRP-15, INT-03: a deleted group leaves nothing in the log', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1', { subscribedTopicRegex: 'o.*' })
     await member.beat()
     expect(await now(at, at.coordinator.deleteGroup(groupId))).toBe('NON_EMPTY_GROUP')
@@ -337,7 +337,7 @@ describe('state that lasts', () => {
   })
 
   it('GRP-14, CG-12: the classic APIs do not know it; it is listed by type and state', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     await new Consumer(at, 'm1').beat()
     expect(await stateOf(at)).toBe('Dead')
     const list = async (states: string[], types: string[]) =>
@@ -350,7 +350,7 @@ describe('state that lasts', () => {
 
 describe('offsets of members', () => {
   const commitAs = (
-    at: Awaited<ReturnType<typeof consumerGround>>,
+    at: Awaited<ReturnType<typeof createConsumerFixture>>,
     offset: number,
     generationId: number,
     memberId = 'm1',
@@ -372,7 +372,7 @@ describe('offsets of members', () => {
     )
 
   it('OFF-08: the member epoch is checked; an older one may commit partitions that the member has had since then', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     await member.beat()
     expect(errorOf(await commitAs(at, 1, 1))).toBe('NONE')
@@ -387,7 +387,7 @@ describe('offsets of members', () => {
   })
 
   it('OFF-08: a zombie cannot commit partitions that its member got later', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const first = new Consumer(at, 'm1')
     const second = new Consumer(at, 'm2')
     await converge(first, second)
@@ -412,7 +412,7 @@ describe('offsets of members', () => {
     ['a commit', {}],
     ['a transaction', { producer: { producerId: 9, producerEpoch: 0 } }],
   ])('OFF-08, TXN-09: nothing of %s counts when the member got a part of it later', async (_what, as) => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const first = new Consumer(at, 'm1')
     const second = new Consumer(at, 'm2')
     await converge(first, second)
@@ -431,7 +431,7 @@ describe('offsets of members', () => {
 
 describe('classic and consumer protocol', () => {
   it('CG-11: an empty classic group becomes a consumer group with the first member, and keeps its offsets', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     await now(at, commit(at, 42))
     expect((await new Consumer(at, 'm1').beat()).error).toBe('NONE')
     expect(await committed(at)).toBe(42)
@@ -441,7 +441,7 @@ describe('classic and consumer protocol', () => {
   })
 
   it('CG-11: an empty consumer group becomes a classic group with the first member', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     await member.beat()
     await member.leave()

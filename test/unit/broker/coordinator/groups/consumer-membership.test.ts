@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { beat, Consumer, consumerGround, describeGroup, joinWishes } from './consumer-ground.ts'
-import { join, watch } from './group-ground.ts'
+import { beat, Consumer, createConsumerFixture, describeGroup, joinWishes } from './consumer-fixture.ts'
+import { join, watch } from './group-fixture.ts'
 
 it('CG-09: a static member is replaced in a full group, which still refuses other members', async () => {
-  const at = await consumerGround({ consumerGroupSizeMax: 1 })
+  const at = await createConsumerFixture({ consumerGroupSizeMax: 1 })
   await new Consumer(at, 'm1', { instanceId: 'i1' }).beat()
   const replacement = new Consumer(at, 'm2', { instanceId: 'i1' })
   expect((await replacement.beat()).error).toBe('UNRELEASED_INSTANCE_ID')
@@ -13,7 +13,7 @@ it('CG-09: a static member is replaced in a full group, which still refuses othe
 })
 
 it('CG-09, CG-11: a static member upgrades a full classic group, which still refuses other members', async () => {
-  const at = await consumerGround({ consumerGroupSizeMax: 1 })
+  const at = await createConsumerFixture({ consumerGroupSizeMax: 1 })
   const joined = watch(join(at, { groupInstanceId: 'i1', apiVersion: 5 }))
   await at.time.advance(at.settings.initialRebalanceDelayMs * 2)
   expect(joined.value?.error).toBe('NONE')
@@ -22,7 +22,7 @@ it('CG-09, CG-11: a static member upgrades a full classic group, which still ref
 })
 
 it('CG-09: a member that rejoins with another instance id releases its former one', async () => {
-  const at = await consumerGround()
+  const at = await createConsumerFixture()
   await beat(at, { ...joinWishes, instanceId: 'old' })
   await beat(at, { ...joinWishes, instanceId: 'new' })
   await at.failover()
@@ -31,7 +31,7 @@ it('CG-09: a member that rejoins with another instance id releases its former on
 })
 
 it('CG-04, CG-09: a static member that returns with another assignor causes a new assignment', async () => {
-  const at = await consumerGround()
+  const at = await createConsumerFixture()
   await beat(at, { ...joinWishes, instanceId: 'i1', serverAssignor: 'uniform' })
   await beat(at, { memberEpoch: -2, instanceId: 'i1' })
   await beat(at, { ...joinWishes, memberId: 'm2', instanceId: 'i1', serverAssignor: 'range' })
@@ -39,7 +39,7 @@ it('CG-04, CG-09: a static member that returns with another assignor causes a ne
 })
 
 it('CG-12: a partition is described with its owner until the owner has revoked it', async () => {
-  const at = await consumerGround()
+  const at = await createConsumerFixture()
   const first = new Consumer(at, 'm1')
   const described = async () => (await describeGroup(at)).members[0]?.assigned.map(({ partitions }) => partitions)
   await first.beat()
@@ -51,7 +51,7 @@ it('CG-12: a partition is described with its owner until the owner has revoked i
 })
 
 it('CG-12: the assignment epoch of an empty group equals its group epoch', async () => {
-  const at = await consumerGround()
+  const at = await createConsumerFixture()
   const member = new Consumer(at, 'm1')
   await member.beat()
   await member.leave()

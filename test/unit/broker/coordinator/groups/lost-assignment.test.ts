@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { beat, Consumer, consumerGround, joinWishes } from './consumer-ground.ts'
+import { beat, Consumer, createConsumerFixture, joinWishes } from './consumer-fixture.ts'
 
 it('CG-08: a change is repeated until the member reports it back', async () => {
-  const at = await consumerGround()
+  const at = await createConsumerFixture()
   const all = (await beat(at, joinWishes)).assignment
   await new Consumer(at, 'm2').beat()
   const { assignment: half } = await beat(at, { memberEpoch: 1, ownedPartitions: all })

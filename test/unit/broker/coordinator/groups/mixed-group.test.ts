@@ -6,19 +6,19 @@ import {
   consumerProtocolSubscription,
 } from '../../../../../broker-core/kafka/protocol/embedded/consumer-protocol.ts'
 import { encodeVersioned } from '../../../../../broker-core/kafka/protocol/message.ts'
-import { beat, Consumer, consumerGround, converge, describeGroup } from './consumer-ground.ts'
-import { commit, committed, type GroupGround, heartbeat, join, leave, now, stateOf, sync, watch } from './group-ground.ts'
+import { beat, Consumer, createConsumerFixture, converge, describeGroup } from './consumer-fixture.ts'
+import { commit, committed, type GroupFixture, heartbeat, join, leave, now, stateOf, sync, watch } from './group-fixture.ts'
 
 /** A member of the classic protocol as kafkajs or an old Java client are: it joins, syncs, and joins again when told to. */
 class Classic {
-  readonly at: GroupGround
+  readonly at: GroupFixture
   memberId = ''
   generationId = -1
   partitions: number[] = []
   readonly instanceId: string | null
   leader: string | undefined
 
-  constructor(at: GroupGround, instanceId: string | null = null) {
+  constructor(at: GroupFixture, instanceId: string | null = null) {
     this.at = at
     this.instanceId = instanceId
   }
@@ -75,7 +75,7 @@ const assignmentOf = (partitions: readonly number[]): Uint8Array =>
   encodeVersioned(consumerProtocolAssignment, 0, { assignedPartitions: [{ topic: 'orders', partitions }], userData: null })
 
 /** A stable classic group of one, which owns everything. */
-async function classicGroup(at: GroupGround, instanceId: string | null = null): Promise<Classic> {
+async function classicGroup(at: GroupFixture, instanceId: string | null = null): Promise<Classic> {
   const member = new Classic(at, instanceId)
   await member.join()
   expect(await member.sync({ [member.memberId]: assignmentOf([0, 1, 2, 3, 4, 5]) })).toBe('NONE')
@@ -98,7 +98,7 @@ const owners = (classics: readonly Classic[], consumers: readonly Consumer[]): n
 
 describe('a group that changes its protocol', () => {
   it('CG-11: a member of the consumer protocol joins a classic group, which continues without losing partitions', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at)
     const consumer = new Consumer(at, 'c1')
     expect((await consumer.beat()).error).toBe('NONE')
@@ -111,7 +111,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: classic members that wait for their rebalance are asked to join again', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at)
     const waiting = watch(join(at, { protocols: [{ name: 'cooperative-sticky', metadata: encodeSubscription() }] }))
     await at.time.settle()
@@ -121,7 +121,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: a classic member joins a consumer group', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
     const old = new Classic(at)
@@ -140,7 +140,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: the last member of the consumer protocol leaves, and the others form a classic group again', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
     const old = new Classic(at)
@@ -158,7 +158,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11, GRP-13: the change in both directions across failovers, and the partitions of the last member are assigned again', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at)
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
@@ -176,7 +176,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-05, CG-11: a group that changes back and forth does not assign partitions that a classic member still has to give up', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at)
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
@@ -191,14 +191,14 @@ describe('a group that changes its protocol', () => {
   })
 
   it.each(['disabled', 'downgrade'] as const)('CG-11: policy %s keeps a classic group classic', async consumerMigrationPolicy => {
-    const at = await consumerGround({ consumerMigrationPolicy })
+    const at = await createConsumerFixture({ consumerMigrationPolicy })
     await classicGroup(at)
     expect((await new Consumer(at, 'c1').beat()).error).toBe('GROUP_ID_NOT_FOUND')
     expect(await stateOf(at)).toBe('Stable')
   })
 
   it('CG-11: policy upgrade keeps a consumer group as it is', async () => {
-    const at = await consumerGround({ consumerMigrationPolicy: 'upgrade' })
+    const at = await createConsumerFixture({ consumerMigrationPolicy: 'upgrade' })
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
     const old = new Classic(at)
@@ -210,7 +210,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: a group of another kind than consumers stays classic', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const joined = watch(join(at, { protocolType: 'connect' }))
     await at.time.advance(3_000)
     expect(joined.value?.error).toBe('NONE')
@@ -224,14 +224,14 @@ describe('a group that changes its protocol', () => {
     ['a session timeout out of range', { sessionTimeoutMs: 1 }, 'INVALID_SESSION_TIMEOUT'],
     ['version 4 without an id', { apiVersion: 4 }, 'MEMBER_ID_REQUIRED'],
   ])('CG-11: a classic member with %s: %s', async (_what, options, error) => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     await new Consumer(at, 'c1').beat()
     expect((await now(at, join(at, options))).error).toBe(error)
     expect((await describeGroup(at)).members.length).toBe(1)
   })
 
   it('CG-11: a classic member that was asked to join again and does not is fenced', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
     const old = new Classic(at)
@@ -250,7 +250,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11, GRP-10: a static classic member returns with a new id, and leaves by its instance id', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
     const first = new Classic(at, 'i1')
@@ -269,7 +269,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-09, CG-11: a static classic member that returns with the consumer protocol takes its position at once', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at, 'i1')
     const back = new Consumer(at, 'c1', { instanceId: 'i1' })
     expect((await back.beat()).error).toBe('NONE')
@@ -279,7 +279,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('GRP-12, CG-11: the classic member whose instance continued with the consumer protocol is fenced, not unknown', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at, 'i1')
     await new Consumer(at, 'c1', { instanceId: 'i1' }).beat()
     expect(await now(at, heartbeat(at, old.identity))).toBe('FENCED_INSTANCE_ID')
@@ -290,7 +290,7 @@ describe('a group that changes its protocol', () => {
     ['while the leader assigns', false],
     ['after one left while the leader assigned', true],
   ])('CG-05, CG-11: a member that joins %s gets no partition that cooperative members still have', async (_when, leaves) => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at)
     const second = new Classic(at)
     const joined = watch(second.join().catch(() => undefined))
@@ -308,7 +308,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: a classic member that replaces the last one of the consumer protocol makes the group classic', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const consumer = new Consumer(at, 'c1', { instanceId: 'i1' })
     await consumer.beat()
     await beat(at, { memberId: 'c1', instanceId: 'i1', memberEpoch: -2 })
@@ -322,7 +322,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: policy disabled keeps classic members out of a consumer group', async () => {
-    const at = await consumerGround({ consumerMigrationPolicy: 'disabled' })
+    const at = await createConsumerFixture({ consumerMigrationPolicy: 'disabled' })
     const consumer = new Consumer(at, 'c1')
     await consumer.beat()
     expect((await new Classic(at).join()).error).toBe('INCONSISTENT_GROUP_PROTOCOL')
@@ -332,7 +332,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('GRP-12, CG-11: a static classic member that was removed is unknown with its old id, and joins without one', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     await new Consumer(at, 'c1').beat()
     const old = new Classic(at, 'i1')
     await old.join()
@@ -343,7 +343,7 @@ describe('a group that changes its protocol', () => {
   })
 
   it('CG-11: a consumer heartbeat has no effect on a classic group that its member has not joined', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const old = await classicGroup(at)
     expect((await beat(at, { memberId: old.memberId, memberEpoch: old.generationId })).error).toBe('GROUP_ID_NOT_FOUND')
     expect((await beat(at, { memberId: old.memberId, memberEpoch: -1 })).error).toBe('GROUP_ID_NOT_FOUND')
@@ -354,7 +354,7 @@ describe('a group that changes its protocol', () => {
 const encodeSubscription = (): Uint8Array =>
   encodeVersioned(consumerProtocolSubscription, 1, { ...consumerProtocolSubscription.body.zero, topics: ['orders'] })
 
-async function firstOther(at: GroupGround, memberId: string): Promise<string | undefined> {
+async function firstOther(at: GroupFixture, memberId: string): Promise<string | undefined> {
   const described = await now(at, at.coordinator.describeGroup('readers'))
   if (described === undefined || typeof described === 'string') return undefined
   return described.members.find(member => member.memberId !== memberId)?.memberId

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { Consumer, consumerGround } from './consumer-ground.ts'
-import { type GroupGround, groupGround, groupId, join, leave, now, stableGroup, sync } from './group-ground.ts'
+import { Consumer, createConsumerFixture } from './consumer-fixture.ts'
+import { type GroupFixture, createGroupFixture, groupId, join, leave, now, stableGroup, sync } from './group-fixture.ts'
 
 /** The rebalances that the coordinator has reported: members before and after, and the reason. */
-const rebalances = ({ logged }: GroupGround): string[] =>
+const rebalances = ({ logged }: GroupFixture): string[] =>
   logged
     .filter(line => line.startsWith('info coordinator.rebalanced '))
     .map(line => JSON.parse(line.slice('info coordinator.rebalanced '.length)) as Record<string, unknown>)
@@ -11,13 +11,13 @@ const rebalances = ({ logged }: GroupGround): string[] =>
 
 describe('the reasons for rebalances of a classic group', () => {
   it('names the members that joined, once for the whole rebalance', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await stableGroup(at, 5)
     expect(rebalances(at)).toEqual(['0 → 5: client-0 joined, client-1 joined, client-2 joined and 2 more'])
   })
 
   it('says who left, in the words of the client, and reports nothing for heartbeats', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [only] = await stableGroup(at)
     const memberId = only?.memberId ?? ''
     at.logged.length = 0
@@ -26,7 +26,7 @@ describe('the reasons for rebalances of a classic group', () => {
   })
 
   it('says who sent no heartbeat, and how long the rebalance took', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     const [stays] = await stableGroup(at, 2)
     at.logged.length = 0
     // The first member joins again as soon as the session of the second one is over.
@@ -41,7 +41,7 @@ describe('the reasons for rebalances of a classic group', () => {
   })
 
   it('reports nothing that a new coordinator only loads', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await stableGroup(at, 2)
     at.logged.length = 0
     await at.failover()
@@ -49,7 +49,7 @@ describe('the reasons for rebalances of a classic group', () => {
   })
 
   it('does not report a group that nobody joined', async () => {
-    const at = await groupGround()
+    const at = await createGroupFixture()
     await now(at, leave(at, { memberId: 'unknown' }))
     expect(rebalances(at)).toEqual([])
   })
@@ -57,7 +57,7 @@ describe('the reasons for rebalances of a classic group', () => {
 
 describe('the reasons for rebalances of a consumer group', () => {
   it('reports a rebalance when all members have what they were given', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const [first, second] = [new Consumer(at, 'm1'), new Consumer(at, 'm2')]
     for (let round = 0; round < 3; round++) await first.beat()
     expect(rebalances(at)).toEqual(['0 → 1: client joined'])
@@ -68,7 +68,7 @@ describe('the reasons for rebalances of a consumer group', () => {
   })
 
   it('says when a session ended or topics changed', async () => {
-    const at = await consumerGround()
+    const at = await createConsumerFixture()
     const member = new Consumer(at, 'm1')
     for (let round = 0; round < 3; round++) await member.beat()
     at.logged.length = 0

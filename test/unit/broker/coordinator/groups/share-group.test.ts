@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest'
-import { beat, joinWishes } from './consumer-ground.ts'
-import { commit, groupId, join, now, watch } from './group-ground.ts'
-import { shareBeat, type ShareGround, shareGround, shareRequest, Worker } from './share-ground.ts'
+import { beat, joinWishes } from './consumer-fixture.ts'
+import { commit, groupId, join, now, watch } from './group-fixture.ts'
+import { shareBeat, type ShareFixture, createShareFixture, shareRequest, Worker } from './share-fixture.ts'
 
 const all = ['orders-0', 'orders-1', 'orders-2']
 
-async function membersOf(at: ShareGround): Promise<string[] | string> {
+async function membersOf(at: ShareFixture): Promise<string[] | string> {
   const group = await now(at, at.coordinator.describeShareGroup(groupId))
   return 'error' in group ? group.error : [...group.members.keys()]
 }
 
 describe('members of a share group', () => {
   it('SH-01 SH-10: get their partitions in the answer to their join, and then only what changes', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     const worker = new Worker(at)
     expect(await worker.beat()).toMatchObject({ error: 'NONE', heartbeatIntervalMs: 5_000 })
     expect(worker.partitions).toEqual(all)
@@ -23,7 +23,7 @@ describe('members of a share group', () => {
   })
 
   it('SH-01: a new member does not wait for others to give up partitions, and those of one that left return', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     const [first, second] = [new Worker(at, 'm1'), new Worker(at, 'm2')]
     await first.beat()
     await second.beat()
@@ -36,7 +36,7 @@ describe('members of a share group', () => {
   })
 
   it('SH-01: a member that missed an answer gets it again, and other epochs are fenced', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     const { memberEpoch } = await shareBeat(at)
     await shareBeat(at, { memberId: 'm2' })
     const lost = await shareBeat(at, { memberEpoch })
@@ -56,13 +56,13 @@ describe('members of a share group', () => {
     [{ memberEpoch: 3 }, 'GROUP_ID_NOT_FOUND'],
     [{ memberEpoch: -1 }, 'GROUP_ID_NOT_FOUND'],
   ])('SH-01: %j is refused with %s, and creates nothing', async (wishes, error) => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     expect((await shareBeat(at, wishes)).error).toBe(error)
     expect(await membersOf(at)).toBe('GROUP_ID_NOT_FOUND')
   })
 
   it('SH-10: follow subscriptions, and topics that are created, extended, deleted and created again', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     const worker = new Worker(at)
     const after = async (change: () => unknown) => {
       await change()
@@ -82,7 +82,7 @@ describe('members of a share group', () => {
   })
 
   it('SH-10: a partition is assigned only when it has a state; meanwhile members return early', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     at.metadata.put('other', 1)
     at.store.failing.add('orders-1')
     const worker = new Worker(at)
@@ -97,7 +97,7 @@ describe('members of a share group', () => {
   })
 
   it('SH-10: a join is answered although the share coordinator hangs, and does not undo a leave that overtook it', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     at.store.gate = new Promise(() => {})
     const joined = watch(at.coordinator.shareHeartbeat(shareRequest({})))
     await at.time.settle()
@@ -109,7 +109,7 @@ describe('members of a share group', () => {
   })
 
   it('SH-09 SH-10: a new coordinator knows members and states, finishes initializing, and watches sessions', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     at.metadata.put('orders', 1)
     const worker = new Worker(at)
     await worker.beat()
@@ -130,7 +130,7 @@ describe('members of a share group', () => {
   })
 
   it('SH-09: the settings of the group count within the limits of the broker, and an empty group stays', async () => {
-    const at = await shareGround({ shareGroupSizeMax: 2 })
+    const at = await createShareFixture({ shareGroupSizeMax: 2 })
     const own = { 'session.timeout.ms': '50000', 'heartbeat.interval.ms': '99000', 'assignment.interval.ms': '2000' }
     at.metadata.groupConfigs.set(groupId, new Map(Object.entries(own).map(([name, value]) => [`share.${name}`, value])))
     const [first, second] = [new Worker(at, 'm1'), new Worker(at, 'm2')]
@@ -150,7 +150,7 @@ describe('members of a share group', () => {
 
 describe('the type of a group', () => {
   it('SH-08: consumers cannot use the id of a share group, even of an empty one', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     await shareBeat(at)
     await shareBeat(at, { memberEpoch: -1 })
     expect((await now(at, join(at))).error).toBe('INCONSISTENT_GROUP_PROTOCOL')
@@ -161,7 +161,7 @@ describe('the type of a group', () => {
   })
 
   it('SH-08: share consumers cannot use the id of another group, and lists tell the types apart', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     await now(at, commit(at, 1))
     expect(await shareBeat(at)).toMatchObject({ error: 'GROUP_ID_NOT_FOUND', message: 'Group readers is not a share group.' })
     await shareBeat(at, { groupId: 'queue' })
@@ -170,7 +170,7 @@ describe('the type of a group', () => {
   })
 
   it('SH-08: without share.version nothing is served', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     const { coordinator, metadata } = at
     metadata.features.delete('share.version')
     const answers = await Promise.all([

@@ -3,11 +3,11 @@ import { groupRecord } from '../../../../../broker-core/broker/coordinator/group
 import { FactBatches } from '../../../../../broker-core/broker/coordinator/runtime/fact-batches.ts'
 import type { PersistedRecord } from '../../../../../broker-core/broker/coordinator/runtime/machine.ts'
 import { shareGroupStatePartitionMetadataRecord } from '../../../../../broker-core/kafka/protocol/persisted/group/share-group.ts'
-import { topicOf } from '../ground.ts'
-import { commit, groupId, now, watch } from './group-ground.ts'
-import { shareBeat, type ShareGround, shareGround, Worker } from './share-ground.ts'
+import { topicOf } from '../../../../helpers/fakes/coordinator-ports.ts'
+import { commit, groupId, now, watch } from './group-fixture.ts'
+import { shareBeat, type ShareFixture, createShareFixture, Worker } from './share-fixture.ts'
 
-const altering = (at: ShareGround, partitionIndex: number, startOffset: number, topicName = 'orders') =>
+const altering = (at: ShareFixture, partitionIndex: number, startOffset: number, topicName = 'orders') =>
   at.coordinator.alterShareOffsets(groupId, [{ topicName, partitions: [{ partitionIndex, startOffset }] }])
 
 async function alter(...wanted: Parameters<typeof altering>) {
@@ -15,12 +15,12 @@ async function alter(...wanted: Parameters<typeof altering>) {
   return answer.error === 'NONE' ? answer.topics[0]?.partitions[0]?.error : answer.error
 }
 
-async function forget(at: ShareGround, topic = 'orders') {
+async function forget(at: ShareFixture, topic = 'orders') {
   const answer = await now(at, at.coordinator.deleteShareOffsets(groupId, [topic]))
   return answer.error === 'NONE' ? answer.topics[0]?.error : answer.error
 }
 
-async function positions(at: ShareGround) {
+async function positions(at: ShareFixture) {
   const answer = await now(at, at.coordinator.describeShareOffsets(groupId, null))
   if (answer.error !== 'NONE') return answer.error
   return answer.topics.flatMap(({ partitions }) =>
@@ -28,10 +28,10 @@ async function positions(at: ShareGround) {
   )
 }
 
-const remove = (at: ShareGround) => now(at, at.coordinator.deleteGroup(groupId))
+const remove = (at: ShareFixture) => now(at, at.coordinator.deleteGroup(groupId))
 
-async function emptyGroup(): Promise<ShareGround> {
-  const at = await shareGround()
+async function emptyGroup(): Promise<ShareFixture> {
+  const at = await createShareFixture()
   await shareBeat(at)
   await shareBeat(at, { memberEpoch: -1 })
   return at
@@ -53,7 +53,7 @@ describe('offsets of a share group', () => {
   })
 
   it('SH-11: nothing is altered or deleted while the group has a member', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     await shareBeat(at)
     const before = new Map(at.store.states)
     expect([await alter(at, 0, 5), await forget(at), await remove(at)]).toEqual(Array(3).fill('NON_EMPTY_GROUP'))
@@ -61,7 +61,7 @@ describe('offsets of a share group', () => {
   })
 
   it('SH-11: offsets may be set before the first member comes, who then starts there', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     expect([await alter(at, 3, 0), await alter(at, 0, 0, 'missing')]).toEqual(Array(2).fill('UNKNOWN_TOPIC_OR_PARTITION'))
     expect([await alter(at, 0, -5), await remove(at)]).toEqual(['INVALID_REQUEST', 'GROUP_ID_NOT_FOUND'])
     // The store refuses a state epoch that does not grow.
@@ -87,7 +87,7 @@ describe('offsets of a share group', () => {
   })
 
   it('SH-10: changes of one group run in their order, and only so many wait', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     let open = () => {}
     at.store.gate = new Promise(resolve => (open = resolve))
     const changes = Array.from({ length: 101 }, (_, offset) => watch(altering(at, 0, offset)))
@@ -135,14 +135,14 @@ describe('offsets of a share group', () => {
 })
 
 describe('SH-06: the initial start offset of a share partition', () => {
-  const startOffsets = (at: ShareGround, topic = 'orders') =>
+  const startOffsets = (at: ShareFixture, topic = 'orders') =>
     [...at.store.states]
       .filter(([key]) => key.startsWith(topic))
       .toSorted(([one], [other]) => one.localeCompare(other))
       .map(([, { startOffset }]) => startOffset)
 
   it('is 0 for a partition that is added while members are running', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     const worker = new Worker(at)
     await worker.beat()
     at.metadata.put('orders', 5)
@@ -171,7 +171,7 @@ describe('SH-06: the initial start offset of a share partition', () => {
   it.each([[['orders-2']], [['orders-0', 'orders-1', 'orders-2']]])(
     'is left to the reset policy for a new topic, even if %j had to be retried',
     async failing => {
-      const at = await shareGround()
+      const at = await createShareFixture()
       for (const key of failing) at.store.failing.add(key)
       await shareBeat(at)
       at.store.failing.clear()
@@ -198,7 +198,7 @@ describe('SH-06: the initial start offset of a share partition', () => {
 })
 
 describe('records that only Kafka writes', () => {
-  async function load(at: ShareGround, records: readonly PersistedRecord[]): Promise<void> {
+  async function load(at: ShareFixture, records: readonly PersistedRecord[]): Promise<void> {
     const batches = new FactBatches(at.facts.batchBytesMax)
     for (const record of records) batches.add(record)
     for (const batch of batches.take(0, at)) at.facts.append(batch)
@@ -206,7 +206,7 @@ describe('records that only Kafka writes', () => {
   }
 
   it('SH-10: a partition whose offset Kafka was altering keeps its state', async () => {
-    const at = await shareGround()
+    const at = await createShareFixture()
     at.store.states.set('orders-0', { stateEpoch: 1, startOffset: 5, deliveryCompleteCount: 0 })
     const topics = [{ topicId: topicOf('orders', 3).topicId, topicName: 'orders', partitions: [0] }]
     const ledger = { initializingTopics: topics, initializedTopics: topics, deletingTopics: [] }

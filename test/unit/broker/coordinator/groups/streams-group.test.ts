@@ -19,9 +19,9 @@ import {
   streamsGroupTargetAssignmentMetadataRecord as targetEpochRecord,
   streamsGroupTopologyRecord as topologyRecord,
 } from '../../../../../broker-core/kafka/protocol/persisted/group/streams-group.ts'
-import { beat, joinWishes } from './consumer-ground.ts'
-import { commit, committed, groupId, join, now, stableGroup } from './group-ground.ts'
-import { shareBeat, type ShareGround, shareGround } from './share-ground.ts'
+import { beat, joinWishes } from './consumer-fixture.ts'
+import { commit, committed, groupId, join, now, stableGroup } from './group-fixture.ts'
+import { shareBeat, type ShareFixture, createShareFixture } from './share-fixture.ts'
 
 const retentionMs = 3_600_000
 const member = { groupId, memberId: 'thread-1' }
@@ -58,8 +58,8 @@ const stopped = [
   groupRecord(metadataRecord, { groupId }, { ...metadataRecord.valueBody.zero, epoch: 3 }),
 ]
 
-async function loaded(records: typeof running, ageMs = 0): Promise<ShareGround> {
-  const at = await shareGround({ offsetsRetentionMs: retentionMs, offsetsRetentionCheckIntervalMs: retentionMs / 4 })
+async function loaded(records: typeof running, ageMs = 0): Promise<ShareFixture> {
+  const at = await createShareFixture({ offsetsRetentionMs: retentionMs, offsetsRetentionCheckIntervalMs: retentionMs / 4 })
   at.metadata.features.set('streams.version', 1)
   const batches = new FactBatches(at.facts.batchBytesMax)
   for (const record of records) batches.add(record)
@@ -69,14 +69,14 @@ async function loaded(records: typeof running, ageMs = 0): Promise<ShareGround> 
 }
 
 /** The types of the tombstones after the first batch, which is Kafka's. */
-const tombstonesWritten = (at: ShareGround) =>
+const tombstonesWritten = (at: ShareFixture) =>
   at.facts.batches
     .slice(1)
     .flatMap(batch => [...factsIn(batch, at.compression)])
     .flatMap(({ persisted }) => (persisted.kind === 'record' && persisted.value === null ? [persisted.key] : []))
     .map(key => decodeGroupRecord(key, null)?.type)
 
-async function listed(at: ShareGround): Promise<readonly string[]> {
+async function listed(at: ShareFixture): Promise<readonly string[]> {
   const { groups } = await now(at, at.coordinator.listGroups({ states: new Set(), types: new Set() }))
   return groups.map(({ protocolType, state, type }) => `${type} ${protocolType} ${state}`)
 }

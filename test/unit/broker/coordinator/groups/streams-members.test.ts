@@ -13,9 +13,9 @@ import { StreamsTopologies } from '../../../../../broker-core/traffic/groups/hea
 import { errorCode } from '../../../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../../../broker-core/kafka/protocol/api.ts'
 import { decodeGroupRecord } from '../../../../../broker-core/kafka/protocol/persisted/group/group-record.ts'
-import { beat, joinWishes } from './consumer-ground.ts'
-import { commit, committed, type GroupGround, groupId, join, now, stableGroup } from './group-ground.ts'
-import { counting, joinRequest, settle, streamsGround, StreamThread } from './streams-ground.ts'
+import { beat, joinWishes } from './consumer-fixture.ts'
+import { commit, committed, type GroupFixture, groupId, join, now, stableGroup } from './group-fixture.ts'
+import { counting, joinRequest, settle, createStreamsFixture, StreamThread } from './streams-fixture.ts'
 
 const allTasks = ['0_0', '0_1', '1_0', '1_1']
 const oneStandby = { 'streams.num.standby.replicas': '1' }
@@ -23,7 +23,7 @@ type May = (operation: number, name: string) => boolean
 
 /** Calls a handler through its permission check. */
 function call<A extends Api>(
-  at: GroupGround,
+  at: GroupFixture,
   inner: Handler<A>,
   request: RequestOf<A>,
   may: May = () => true,
@@ -34,13 +34,13 @@ function call<A extends Api>(
   return now(at, Promise.resolve(secured?.handle(request, context))) as Promise<ResponseOf<A>>
 }
 
-async function describeGroup(at: GroupGround, may?: May) {
+async function describeGroup(at: GroupFixture, may?: May) {
   const request = { groupIds: [groupId], includeAuthorizedOperations: false, includeTopologyDescription: true }
   return (await call(at, streamsGroupDescribeHandler({ groups: at.coordinator }), request, may)).groups[0]
 }
 
 async function startThreads(
-  at: GroupGround,
+  at: GroupFixture,
   joinWith: (id: string) => ConstructorParameters<typeof StreamThread>[2] = () => ({}),
 ) {
   const a = new StreamThread(at, 'a', joinWith('a'))
@@ -51,7 +51,7 @@ async function startThreads(
 
 describe('the topology', () => {
   it('STR-03, STR-05: has tasks only while all its topics exist', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const a = new StreamThread(at, 'a')
     at.metadata.drop('counts')
     expect(await a.beat()).toMatchObject({
@@ -71,7 +71,7 @@ describe('the topology', () => {
   })
 
   it('STR-02: cannot change, but members with an older one may join', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const joinWith = (memberId: string, epoch: number, subtopologies = counting.subtopologies) =>
       new StreamThread(at, memberId, { topology: { epoch, subtopologies } }).beat()
     const shorter = counting.subtopologies.slice(0, 1)
@@ -88,7 +88,7 @@ describe('the topology', () => {
   })
 
   it('STR-04, GRP-16: gets its internal topics with the permissions of the user, who learns of failures', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     at.metadata.drop('counts')
     const requested: unknown[] = []
     const createAll = async (topics: readonly unknown[]) => (requested.push(...topics), new Map([['counts', 'too few brokers']]))
@@ -111,7 +111,7 @@ describe('the topology', () => {
   })
 
   it('STR-11: has a description that survives a failover, and is replaced by that of a new member', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const a = new StreamThread(at, 'a')
     const describing = (name: string): TopologyDescription => ({
       subtopologies: [
@@ -146,7 +146,7 @@ describe('the topology', () => {
 
 describe('members', () => {
   it('STR-01: are rejected if the protocol is off, the group is full, or they report an unknown task', async () => {
-    const at = await streamsGround({}, { streamsGroupSizeMax: 2 })
+    const at = await createStreamsFixture({}, { streamsGroupSizeMax: 2 })
     const { a } = await startThreads(at)
     expect((await new StreamThread(at, 'c').beat()).error).toBe('GROUP_MAX_SIZE_REACHED')
     expect((await a.beat({ activeTasks: [{ subtopologyId: '0', partitions: [2] }] })).error).toBe('INVALID_REQUEST')
@@ -157,14 +157,17 @@ describe('members', () => {
   })
 
   it('are rejected if their id does not fit into the key of a record, as in a consumer group', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const memberId = 'x'.repeat(40_000)
     const errors = [(await new StreamThread(at, memberId).beat()).error, (await beat(at, { ...joinWishes, memberId })).error]
     expect([errors, at.facts.batches]).toEqual([['INVALID_REQUEST', 'INVALID_REQUEST'], []])
   })
 
   it('STR-06, STR-12: wait for the initial delay and for the assignment interval', async () => {
-    const at = await streamsGround({ 'streams.initial.rebalance.delay.ms': '3000', 'streams.assignment.interval.ms': '99000' })
+    const at = await createStreamsFixture({
+      'streams.initial.rebalance.delay.ms': '3000',
+      'streams.assignment.interval.ms': '99000',
+    })
     const a = new StreamThread(at, 'a')
     expect(await a.beat()).toMatchObject({ memberEpoch: 1, statuses: ['ASSIGNMENT_DELAYED'], activeTasks: [] })
     await at.time.advance(3_000)
@@ -177,7 +180,7 @@ describe('members', () => {
   })
 
   it('STR-05: get standbys when the setting changes, and write nothing while nothing changes', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const { a, b } = await startThreads(at)
     at.metadata.groupConfigs.set(groupId, new Map(Object.entries(oneStandby)))
     await settle(a, b)
@@ -191,7 +194,7 @@ describe('members', () => {
   })
 
   it('STR-07: have given up their tasks and their epoch when they join again', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const a = new StreamThread(at, 'a')
     const b = new StreamThread(at, 'b')
     await a.beat()
@@ -205,7 +208,7 @@ describe('members', () => {
   })
 
   it('STR-10, CG-06: are removed when they keep revoked tasks or fall silent, also after a failover', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const a = new StreamThread(at, 'a')
     const b = new StreamThread(at, 'b')
     for (const thread of [a, b, a]) await thread.beat()
@@ -219,7 +222,7 @@ describe('members', () => {
   })
 
   it('CG-09: restart without a rebalance if they are static', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const { a, b } = await startThreads(at, id => ({ instanceId: id }))
     const replacement = new StreamThread(at, 'a2', { instanceId: 'a', processId: 'a' })
     expect((await replacement.beat()).error).toBe('UNRELEASED_INSTANCE_ID')
@@ -229,7 +232,7 @@ describe('members', () => {
   })
 
   it('STR-08: learn the partitions of all endpoints when these change, and which tags they lack', async () => {
-    const at = await streamsGround({ ...oneStandby, 'streams.rack.aware.assignment.tags': 'zone' })
+    const at = await createStreamsFixture({ ...oneStandby, 'streams.rack.aware.assignment.tags': 'zone' })
     const { a, b } = await startThreads(at, host => ({ userEndpoint: { host, port: 80 } }))
     expect(await a.beat()).toMatchObject({ partitionsByUserEndpoint: null, statuses: ['MISSING_CLIENT_TAGS'] })
     expect((await a.beat({ caller: { ...joinRequest.caller, apiVersion: 0 } })).statuses).toEqual([])
@@ -249,7 +252,7 @@ describe('members', () => {
   })
 
   it('STR-09: are told of a shutdown until the group is empty', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     const { a, b } = await startThreads(at)
     await a.beat({ memberEpoch: -1, shutdownApplication: true })
     expect((await b.beat()).statuses).toEqual(['SHUTDOWN_APPLICATION'])
@@ -260,7 +263,7 @@ describe('members', () => {
   it('STR-07, STR-08, STR-10: never share a task, and converge despite lost responses, restarts and failovers', async () => {
     const step = fc.tuple(fc.nat(3), fc.constantFrom('beat', 'beat', 'beat', 'beat', 'lose', 'leave', 'rejoin', 'failover'))
     const property = fc.asyncProperty(fc.array(step, { maxLength: 60, size: 'max' }), async steps => {
-      const at = await streamsGround(oneStandby)
+      const at = await createStreamsFixture(oneStandby)
       const threads = ['p', 'p', 'q', 'r'].map((processId, index) => new StreamThread(at, `m${index}`, { processId }))
       const listHeld = () =>
         threads.flatMap(it => [...it.active, ...[...it.active, ...it.standby].map(task => `${it.joinWith.processId} ${task}`)])
@@ -288,7 +291,7 @@ describe('offsets and other group types', () => {
   it.each([undefined, { producerId: 1, producerEpoch: 0 }])(
     'OFF-08: an older epoch commits only for tasks that the member had then (%o)',
     async producer => {
-      const at = await streamsGround()
+      const at = await createStreamsFixture()
       const { a, b } = await startThreads(at)
       const before = a.epoch
       await b.beat({ memberEpoch: -1 })
@@ -322,7 +325,7 @@ describe('offsets and other group types', () => {
   )
 
   it('GRP-17: a group with members is protected, and an empty one switches between classic and streams with its offsets', async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     await now(at, commit(at, 7))
     const a = new StreamThread(at, 'a')
     await a.beat()
@@ -343,7 +346,7 @@ describe('offsets and other group types', () => {
   })
 
   it("INT-03: a member's progress is stored with Kafka's code for its state", async () => {
-    const at = await streamsGround()
+    const at = await createStreamsFixture()
     await new StreamThread(at, 'a').beat()
     const { persisted } = at.facts.batches.flatMap(batch => [...factsIn(batch, at.compression)]).at(-1)!
     const stored = persisted.kind === 'record' ? decodeGroupRecord(persisted.key, persisted.value) : undefined

@@ -5,7 +5,7 @@ import type { StreamsHeartbeat } from '../../../../../broker-core/broker/coordin
 import { checkHeartbeat } from '../../../../../broker-core/broker/coordinator/groups/streams/request-checks.ts'
 import { listTasks } from '../../../../../broker-core/broker/coordinator/groups/streams/tasks.ts'
 import { resolveTopology, type SubtopologyRecord } from '../../../../../broker-core/broker/coordinator/groups/streams/topology.ts'
-import { internalTopic, joinRequest, nameTasks, subtopology } from './streams-ground.ts'
+import { internalTopic, joinRequest, nameTasks, subtopology } from './streams-fixture.ts'
 
 const withTopology = (...subtopologies: SubtopologyRecord[]) => ({ topology: { epoch: 0, subtopologies } })
 const source = (parts: Partial<SubtopologyRecord> = {}) => subtopology('0', { sourceTopics: ['a'], ...parts })

@@ -11,7 +11,7 @@ import {
 import { partitionFor } from '../../../../../broker-core/broker/coordinator/runtime/partitioner.ts'
 import { defaultShardLimits, type ShardLimits } from '../../../../../broker-core/broker/coordinator/runtime/shard.ts'
 import { Shards } from '../../../../../broker-core/broker/coordinator/runtime/shards.ts'
-import { type Ground, ground, MemoryFactLog } from '../ground.ts'
+import { type FakeCoordinatorPorts, createCoordinatorPorts, MemoryFactLog } from '../../../../helpers/fakes/coordinator-ports.ts'
 
 /** Keeps a sum. Adding is durable, noting is not; a decision may set a timer and ask for an effect. */
 interface Sum {
@@ -67,14 +67,14 @@ const machine: Machine<Sum, Command, Fact, string> = {
 }
 
 interface Rig {
-  readonly at: Ground
+  readonly at: FakeCoordinatorPorts
   readonly shards: Shards<Sum, Command, Fact, string>
   readonly performed: string[]
   log: MemoryFactLog
 }
 
 async function rig(limits: Partial<ShardLimits> = {}, log = new MemoryFactLog(0, 1)): Promise<Rig> {
-  const at = ground()
+  const at = createCoordinatorPorts()
   const performed: string[] = []
   const shards = new Shards<Sum, Command, Fact, string>({
     machine: () => machine,

@@ -6,7 +6,7 @@ import { defaultShareStateSettings } from '../../../../../broker-core/broker/coo
 import { startShareCoordinator } from '../../../../../broker-core/broker/coordinator/share-state/share-coordinator.ts'
 import { combinedBatches } from '../../../../../broker-core/broker/coordinator/share-state/state-batches.ts'
 import type { ShareStateChange, StateBatch } from '../../../../../broker-core/broker/coordinator/share-state/store.ts'
-import { ground, MemoryFactLog } from '../ground.ts'
+import { createCoordinatorPorts, MemoryFactLog } from '../../../../helpers/fakes/coordinator-ports.ts'
 
 const batch = (firstOffset: number, lastOffset: number, deliveryState = 2, deliveryCount = 1): StateBatch => ({
   firstOffset,
@@ -27,7 +27,7 @@ const change = (part: Partial<ShareStateChange>): ShareStateChange => ({
 const settings = { ...defaultShareStateSettings, updatesPerSnapshot: 3 }
 
 async function scene() {
-  const at = ground()
+  const at = createCoordinatorPorts()
   at.metadata.put('__share_group_state', 1)
   const id = { groupId: 'workers', topicId: at.metadata.put('jobs', 2).topicId, partition: 0 }
   const coordinator = startShareCoordinator(at, settings)

@@ -1,14 +1,23 @@
 import { expect } from 'vitest'
-import { add, end, init, now, type Producer, statusOf, transactionGround, type TransactionGround } from './transaction-ground.ts'
+import {
+  add,
+  end,
+  init,
+  now,
+  type Producer,
+  statusOf,
+  createTransactionFixture,
+  type TransactionFixture,
+} from './transaction-fixture.ts'
 
-export async function ongoing(at: TransactionGround): Promise<Producer> {
+export async function ongoing(at: TransactionFixture): Promise<Producer> {
   const producer = await now(at, init(at))
   expect(await now(at, add(at, producer))).toBe('NONE')
   return producer
 }
 
 /** Brings the id into a state; the producer is the one that holds it, as its client knows it. */
-const arrangements: Readonly<Record<string, (at: TransactionGround) => Promise<Producer>>> = {
+const arrangements: Readonly<Record<string, (at: TransactionFixture) => Promise<Producer>>> = {
   Empty: at => now(at, init(at)),
   Ongoing: ongoing,
   async PrepareCommit(at) {
@@ -35,8 +44,8 @@ const arrangements: Readonly<Record<string, (at: TransactionGround) => Promise<P
   },
 }
 
-export const inState = async (state: string): Promise<{ at: TransactionGround; producer: Producer }> => {
-  const at = await transactionGround()
+export const inState = async (state: string): Promise<{ at: TransactionFixture; producer: Producer }> => {
+  const at = await createTransactionFixture()
   const producer = await arrangements[state]!(at)
   expect(await statusOf(at)).toBe(state)
   return { at, producer }

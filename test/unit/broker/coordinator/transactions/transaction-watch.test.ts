@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { add, end, id, init, later, now, transactionGround, type TransactionGround } from './transaction-ground.ts'
+import { add, end, id, init, later, now, createTransactionFixture, type TransactionFixture } from './transaction-fixture.ts'
 
-const reported = ({ logged }: TransactionGround, event: string): Record<string, unknown>[] =>
+const reported = ({ logged }: TransactionFixture, event: string): Record<string, unknown>[] =>
   logged.filter(line => line.startsWith(`info ${event} `)).map(line => JSON.parse(line.slice(`info ${event} `.length)))
 
-async function transaction(at: TransactionGround, committed = true, lastsMs = 0): Promise<void> {
+async function transaction(at: TransactionFixture, committed = true, lastsMs = 0): Promise<void> {
   const producer = await now(at, init(at))
   await now(at, add(at, producer))
   await at.time.advance(lastsMs)
@@ -14,7 +14,7 @@ async function transaction(at: TransactionGround, committed = true, lastsMs = 0)
 
 describe('how transactions end', () => {
   it('counts ordinary ones and reports the sum every few seconds, also of the last ones', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     for (let i = 0; i < 30; i++) await transaction(at, i % 3 !== 0)
     expect(reported(at, 'transaction.counted')).toEqual([])
     await at.time.advance(30_000)
@@ -23,7 +23,7 @@ describe('how transactions end', () => {
   })
 
   it('reports one that lasted long, with its topics', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     await transaction(at, true, 12_000)
     expect(reported(at, 'transaction.ended')).toMatchObject([
       { transactionalId: id, isCommitted: true, lastedMs: 12_000, topics: 'orders' },
@@ -31,7 +31,7 @@ describe('how transactions end', () => {
   })
 
   it('reports one that is open for long while it is', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     await now(at, add(at, producer))
     await at.time.advance(9_000)
@@ -46,7 +46,7 @@ describe('how transactions end', () => {
   })
 
   it('says why the coordinator aborted one: a timeout, or a new producer', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     await now(at, add(at, await now(at, init(at, undefined, { timeoutMs: 5_000 }))))
     await at.time.advance(20_000)
     await now(at, add(at, await now(at, init(at))))
@@ -58,7 +58,7 @@ describe('how transactions end', () => {
   })
 
   it('reports at most 20 unusual ones in a few seconds, and counts the others', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     for (let i = 0; i < 25; i++) {
       await now(at, add(at, await now(at, init(at))))
       await later(at, init(at), 10)

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { registryTransactionalId } from '../../../../../broker-core/kafka/model/ids.ts'
 import { encodeBatch } from '../../../../../broker-core/kafka/records/batch-writer.ts'
 import { inState, ongoing, states } from './arrangements.ts'
-import { add, end, id, init, now, statusOf, transactionGround } from './transaction-ground.ts'
+import { add, end, id, init, now, statusOf, createTransactionFixture } from './transaction-fixture.ts'
 
 describe('time', () => {
   it('TXN-13: a transaction that takes too long is aborted with a higher epoch', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at, undefined, { timeoutMs: 15_000 }))
     await now(at, add(at, producer))
     await at.time.advance(14_000)
@@ -18,7 +18,7 @@ describe('time', () => {
   })
 
   it('TXN-13: the producer may continue with its epoch (KIP-588)', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at, undefined, { timeoutMs: 5_000 }))
     await now(at, add(at, producer))
     await at.time.advance(20_000)
@@ -26,7 +26,7 @@ describe('time', () => {
   })
 
   it('TXN-14: all expired ids are removed in one check, however many there are', async () => {
-    const at = await transactionGround({ transactionalIdExpirationMs: 5_000, expirationCheckIntervalMs: 10_000 })
+    const at = await createTransactionFixture({ transactionalIdExpirationMs: 5_000, expirationCheckIntervalMs: 10_000 })
     const ids = Array.from({ length: 1_100 }, (_, index) => `job-${index}`)
     await now(at, Promise.all(ids.map(transactionalId => init(at, undefined, { transactionalId }))))
     await at.time.advance(11_000)
@@ -35,7 +35,7 @@ describe('time', () => {
   })
 
   it('TXN-14: an unused id expires, an open transaction does not', async () => {
-    const at = await transactionGround({ transactionalIdExpirationMs: 7_200_000 })
+    const at = await createTransactionFixture({ transactionalIdExpirationMs: 7_200_000 })
     const producer = await now(at, init(at))
     await at.time.advance(7_100_000)
     await now(at, add(at, producer))
@@ -52,7 +52,7 @@ describe('time', () => {
 
 describe('what stands in the log', () => {
   it('INT-03: records of a newer coordinator are skipped, and reported once by each coordinator', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     const unknown = { timestampMs: 0, key: new Uint8Array([0, 99, 1]), value: new Uint8Array([1]) }
     const broken = { timestampMs: 0, key: new Uint8Array([0, 0, 0, 50]), value: new Uint8Array([9]) }
@@ -66,7 +66,7 @@ describe('what stands in the log', () => {
   })
 
   it('INT-03: after a failed append the log is read again, and its unknown records are not reported again', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     at.facts.append(encodeBatch({ records: [{ timestampMs: 0, key: new Uint8Array([0, 99]), value: null }] }, at))
     await at.failover()
     const { append } = at.facts
@@ -99,7 +99,7 @@ describe('failover', () => {
   })
 
   it('TXN-15: a decision that was not committed has no effect', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     at.facts.commitsAtOnce = false
     const ended = end(at, producer, true)
@@ -112,7 +112,7 @@ describe('failover', () => {
   })
 
   it('TXN-15: the previous coordinator stops sending markers', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     at.markerError = () => 'NOT_ENOUGH_REPLICAS'
     await now(at, end(at, producer, true))
@@ -124,7 +124,7 @@ describe('failover', () => {
   })
 
   it('TXN-15: while the log is being loaded, all requests get an error', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     await ongoing(at)
     const next = at.facts.successor()
     at.coordinator.leadership.elected(next)
@@ -134,7 +134,7 @@ describe('failover', () => {
 
 describe('verification and listings', () => {
   it('TXN-20: only partitions of the open transaction are verified', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     const verify = (partitions: readonly number[], who = producer) =>
       now(
@@ -153,7 +153,7 @@ describe('verification and listings', () => {
   })
 
   it('TXN-16: transactions are described and listed with filters', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     await at.time.advance(3_000)
     expect(await now(at, at.coordinator.describeTransaction(id))).toMatchObject({
@@ -180,7 +180,7 @@ it.each([
   [id, 'COORDINATOR_NOT_AVAILABLE'],
   [registryTransactionalId, 'NONE'],
 ])('DISK-56: without any room on the disk, the producer %s starts with %s', async (transactionalId, error) => {
-  const at = await transactionGround()
+  const at = await createTransactionFixture()
   at.facts.hasRoomFor = 'nothing'
   expect((await now(at, init(at, undefined, { transactionalId }))).error).toBe(error)
 })

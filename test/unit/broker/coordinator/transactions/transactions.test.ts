@@ -10,9 +10,9 @@ import {
   now,
   type Producer,
   statusOf,
-  transactionGround,
-  type TransactionGround,
-} from './transaction-ground.ts'
+  createTransactionFixture,
+  type TransactionFixture,
+} from './transaction-fixture.ts'
 
 describe('transactions: the response to each request in each state', () => {
   const concurrent = 'CONCURRENT_TRANSACTIONS'
@@ -31,7 +31,7 @@ describe('transactions: the response to each request in each state', () => {
     ['TXN-06', 'add with another producer id', unknown, unknown, concurrent, concurrent, unknown, unknown],
     ['TXN-11', 'abort with another producer id', ...states.map(() => unknown)],
   ]
-  const requests: Readonly<Record<string, (at: TransactionGround, producer: Producer) => Promise<string>>> = {
+  const requests: Readonly<Record<string, (at: TransactionFixture, producer: Producer) => Promise<string>>> = {
     add: (at, producer) => add(at, producer, [{ topic: 'bills', partitions: [1] }]),
     commit: async (at, producer) => (await end(at, producer, true)).error,
     abort: async (at, producer) => (await end(at, producer, false)).error,
@@ -53,7 +53,7 @@ describe('transactions: the response to each request in each state', () => {
   }
 
   it('TXN-06, TXN-14: an id that was never initialized is unknown', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const nobody = { producerId: 5, producerEpoch: 0 }
     expect(await now(at, add(at, nobody))).toBe('INVALID_PRODUCER_ID_MAPPING')
     expect((await now(at, end(at, nobody, true))).error).toBe('INVALID_PRODUCER_ID_MAPPING')
@@ -72,7 +72,7 @@ describe('with an epoch per transaction (KIP-890)', () => {
     ['a retry', true, fenced, fenced, concurrent, concurrent, 'NONE', invalid],
     ['a retry', false, fenced, fenced, concurrent, concurrent, invalid, 'NONE'],
   ]
-  const arrange: Readonly<Record<string, (at: TransactionGround) => Promise<Producer>>> = {
+  const arrange: Readonly<Record<string, (at: TransactionFixture) => Promise<Producer>>> = {
     Empty: async at => now(at, init(at, await now(at, init(at)))),
     async Ongoing(at) {
       const producer = await now(at, init(at, await now(at, init(at))))
@@ -84,7 +84,7 @@ describe('with an epoch per transaction (KIP-890)', () => {
     CompleteCommit: at => ended(at, true, false),
     CompleteAbort: at => ended(at, false, false),
   }
-  async function ended(at: TransactionGround, committed: boolean, held: boolean): Promise<Producer> {
+  async function ended(at: TransactionFixture, committed: boolean, held: boolean): Promise<Producer> {
     const producer = await now(at, init(at))
     await now(at, add(at, producer, undefined, 2))
     at.holdMarkers = held
@@ -93,7 +93,7 @@ describe('with an epoch per transaction (KIP-890)', () => {
   for (const [sent, committed, ...answers] of table) {
     for (const [index, state] of states.entries()) {
       it(`TXN-24: ${committed ? 'commit' : 'abort'} with ${sent} in ${state}: ${answers[index]}`, async () => {
-        const at = await transactionGround()
+        const at = await createTransactionFixture()
         const stored = await arrange[state]!(at)
         expect(await statusOf(at)).toBe(state)
         const { producerId, producerEpoch } = stored
@@ -104,14 +104,14 @@ describe('with an epoch per transaction (KIP-890)', () => {
   }
 
   it('TXN-24: an abort without partitions is complete at once, and needs no markers', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     expect((await now(at, end(at, producer, false, 2))).error).toBe('NONE')
     expect([await statusOf(at), at.received.length]).toEqual(['CompleteAbort', 0])
   })
 
   it('TXN-23: each end increases the epoch, returns it, and the markers contain it', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     await now(at, add(at, producer, undefined, 2))
     const bumped = await now(at, end(at, producer, true, 2))
@@ -122,7 +122,7 @@ describe('with an epoch per transaction (KIP-890)', () => {
   })
 
   it('TXN-23, TXN-04: when the epochs are used up, the response has a new producer id with epoch 0, also on retry', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const last = await withEpoch(at, 32_766)
     await now(at, add(at, last, undefined, 2))
     const next = await now(at, end(at, last, true, 2))
@@ -134,7 +134,7 @@ describe('with an epoch per transaction (KIP-890)', () => {
   })
 
   it('TXN-23, TXN-25: also with the new producer id the client waits for the markers of its last transaction', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const last = await withEpoch(at, 32_766)
     await now(at, add(at, last, undefined, 2))
     at.holdMarkers = true
@@ -149,12 +149,12 @@ describe('with an epoch per transaction (KIP-890)', () => {
 })
 
 /** Raises the epoch without 30,000 requests: by what the log says. */
-async function withEpoch(at: TransactionGround, epoch: number): Promise<Producer> {
+async function withEpoch(at: TransactionFixture, epoch: number): Promise<Producer> {
   await now(at, init(at))
   return withStored(at, { producerEpoch: epoch })
 }
 
-async function withStored(at: TransactionGround, change: Partial<Transaction>): Promise<Producer> {
+async function withStored(at: TransactionFixture, change: Partial<Transaction>): Promise<Producer> {
   const { encodeTransactionFact } = await import('../../../../../broker-core/broker/coordinator/transactions/records.ts')
   const { encodeBatch } = await import('../../../../../broker-core/kafka/records/batch-writer.ts')
   const stored = { ...at.history().at(-1)!, ...change }
@@ -166,7 +166,7 @@ async function withStored(at: TransactionGround, change: Partial<Transaction>): 
 
 describe('InitProducerId', () => {
   it('IDEM-01: without a transactional id each producer gets an id of its own, from consecutive blocks', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const idempotent = () =>
       at.coordinator.initProducerId({ transactionalId: null, transactionTimeoutMs: 0, producerId: -1, producerEpoch: -1 })
     const replies = await now(at, Promise.all(Array.from({ length: 2_500 }, idempotent)))
@@ -175,7 +175,7 @@ describe('InitProducerId', () => {
   })
 
   it('IDEM-01: without a controller the client must try again', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     at.producerIds.allocate = () => Promise.reject(new Error('no controller'))
     expect((await now(at, init(at))).error).toBe('COORDINATOR_LOAD_IN_PROGRESS')
     expect(await statusOf(at)).toBe('none')
@@ -186,18 +186,18 @@ describe('InitProducerId', () => {
     ['INVALID_TRANSACTION_TIMEOUT', { timeoutMs: 0 }],
     ['INVALID_TRANSACTION_TIMEOUT', { timeoutMs: 900_001 }],
   ] as const)('TXN-01: %s for %o', async (error, options) => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     expect((await now(at, init(at, undefined, options))).error).toBe(error)
   })
 
   it.each([id, null])('TXN-03: an incomplete identity counts as none, transactional id %s', async transactionalId => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const half = { transactionalId, transactionTimeoutMs: 60_000, producerId: 7, producerEpoch: -1 }
     expect((await now(at, at.coordinator.initProducerId(half))).error).toBe('INVALID_REQUEST')
   })
 
   it('TXN-01, TXN-05: each request increases the epoch and fences earlier producers', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const first = await now(at, init(at))
     const second = await now(at, init(at))
     expect(second).toEqual({ ...first, producerEpoch: first.producerEpoch + 1 })
@@ -206,7 +206,7 @@ describe('InitProducerId', () => {
   })
 
   it('TXN-02: an open transaction is aborted with a higher epoch; the client gets the epoch after that', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const zombie = await ongoing(at)
     at.holdMarkers = true
     expect((await later(at, init(at))).error).toBe('CONCURRENT_TRANSACTIONS')
@@ -218,13 +218,13 @@ describe('InitProducerId', () => {
   })
 
   it('TXN-02, TXN-25: with fast markers the client need not try again', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     await ongoing(at)
     expect(await now(at, init(at))).toMatchObject({ error: 'NONE', producerEpoch: 2 })
   })
 
   it('TXN-03: with its own epoch a producer gets the next one; a retry gets the same; an older one is fenced', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const first = await now(at, init(at))
     const second = await now(at, init(at, first))
     expect(second.producerEpoch).toBe(1)
@@ -236,7 +236,7 @@ describe('InitProducerId', () => {
   })
 
   it('TXN-03: a zombie cannot abort the transaction of its successor', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const zombie = await now(at, init(at))
     const heir = await now(at, init(at))
     await now(at, add(at, heir))
@@ -245,7 +245,7 @@ describe('InitProducerId', () => {
   })
 
   it('TXN-04: after the last epoch follows a new producer id; a retry with the old one gets the same', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const last = await withEpoch(at, 32_766)
     const rotated = await now(at, init(at, last))
     expect(rotated).toMatchObject({ error: 'NONE', producerEpoch: 0 })
@@ -255,8 +255,8 @@ describe('InitProducerId', () => {
 })
 
 describe('TXN-04: the coordinator aborts with the last possible epoch', () => {
-  async function timedOut(): Promise<{ at: TransactionGround; last: Producer }> {
-    const at = await transactionGround()
+  async function timedOut(): Promise<{ at: TransactionFixture; last: Producer }> {
+    const at = await createTransactionFixture()
     const last = await withEpoch(at, 32_766)
     await now(at, add(at, last, undefined, 2))
     await at.time.advance(80_000)
@@ -281,7 +281,7 @@ describe('TXN-04: the coordinator aborts with the last possible epoch', () => {
   })
 
   it('TXN-02: and one that aborts through InitProducerId', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const last = await withEpoch(at, 32_766)
     await now(at, add(at, last))
     expect(await now(at, init(at, last))).toMatchObject({ error: 'NONE', producerEpoch: 0 })
@@ -299,7 +299,7 @@ describe('TXN-04: the coordinator aborts with the last possible epoch', () => {
 
 describe('ends and markers', () => {
   it('TXN-10: succeeds when the decision is committed, before the markers are written', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     at.holdMarkers = true
     at.facts.commitsAtOnce = false
@@ -313,7 +313,7 @@ describe('ends and markers', () => {
   })
 
   it('TXN-10: one request has the markers of all partitions that a broker leads', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await now(at, init(at))
     await now(
       at,
@@ -347,7 +347,7 @@ describe('ends and markers', () => {
   })
 
   it('TXN-10: a partition that is not replicated only delays its own transaction', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const stuck = await ongoing(at)
     at.holdMarkers = true
     await now(at, end(at, stuck, true))
@@ -363,7 +363,7 @@ describe('ends and markers', () => {
   it.each(['NOT_LEADER_OR_FOLLOWER', 'NOT_ENOUGH_REPLICAS', 'UNKNOWN_TOPIC_OR_PARTITION', 'no answer'] as const)(
     'TXN-10: %s: the marker is sent again, to whoever leads then, and only where it is missing',
     async error => {
-      const at = await transactionGround()
+      const at = await createTransactionFixture()
       const producer = await now(at, init(at))
       await now(at, add(at, producer, [{ topic: 'orders', partitions: [0, 1] }]))
       at.markerError = (_topic, partition) => (partition === 1 || error === 'no answer' ? error : 'NONE')
@@ -379,7 +379,7 @@ describe('ends and markers', () => {
   )
 
   it('TXN-10: waits for partitions without a leader, but not for deleted topics', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     at.metadata.leader = -1
     await now(at, end(at, producer, false))
@@ -391,7 +391,7 @@ describe('ends and markers', () => {
   })
 
   it('TXN-10: a late response for one transaction does not complete the next one, whose markers are not written', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     at.holdMarkers = true
     await now(at, end(at, producer, true))
@@ -422,7 +422,7 @@ describe('ends and markers', () => {
   })
 
   it('TXN-12: a coordinator that was replaced, as partitions know, gives up', async () => {
-    const at = await transactionGround()
+    const at = await createTransactionFixture()
     const producer = await ongoing(at)
     at.markerError = () => 'TRANSACTION_COORDINATOR_FENCED'
     await now(at, end(at, producer, true))

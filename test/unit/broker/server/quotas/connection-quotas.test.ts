@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { quotaEntityKey } from '../../../../../broker-core/broker/controller/image.ts'
 import { ipOf } from '../../../../../broker-core/kafka/env/network.ts'
 import { ConnectionQuotas } from '../../../../../broker-core/broker/server/quotas/connection-quotas.ts'
-import { imageOf } from '../images.ts'
+import { imageOf } from '../../../../helpers/data/metadata-images.ts'
 
 function quotasOf(rates: readonly (readonly [address: string | null, rate: number])[]) {
   const entries = rates.map(([entityName, rate]) => {

@@ -10,8 +10,8 @@ import { ControllerMutations } from '../../../../../broker-core/broker/server/qu
 import { Throttling } from '../../../../../broker-core/broker/server/quotas/throttling.ts'
 import { TokenBucket } from '../../../../../broker-core/broker/server/quotas/token-bucket.ts'
 import { handler, type RequestContext } from '../../../../../broker-core/broker/server/handler.ts'
-import { createSimTime, simTimers } from '../../../../simulation/sim-clock.ts'
-import { imageOf, partitionOf, topicOf } from '../images.ts'
+import { createSimTime, simTimers } from '../../../../helpers/simulation/sim-clock.ts'
+import { imageOf, partitionOf, topicOf } from '../../../../helpers/data/metadata-images.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAw'
 const client = { user: 'u', clientId: 'c' }

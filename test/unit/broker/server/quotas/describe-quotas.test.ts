@@ -4,7 +4,7 @@ import { errorName } from '../../../../../broker-core/kafka/model/kafka-errors.t
 import type { RequestOf, ResponseOf } from '../../../../../broker-core/kafka/protocol/api.ts'
 import { describeClientQuotas } from '../../../../../broker-core/kafka/protocol/messages/48-describe-client-quotas.ts'
 import { describeClientQuotasHandler } from '../../../../../broker-core/broker/server/handlers/48-describe-client-quotas.ts'
-import { contextOf, imageOf } from '../images.ts'
+import { contextOf, imageOf } from '../../../../helpers/data/metadata-images.ts'
 
 type Component = RequestOf<typeof describeClientQuotas>['components'][number]
 

@@ -1,7 +1,7 @@
 import { resourceTypes } from '../../../../../broker-core/kafka/model/config-values.ts'
 import { describe, expect, it } from 'vitest'
 import { MoveThrottle } from '../../../../../broker-core/broker/server/quotas/move-throttle.ts'
-import { imageOf } from '../images.ts'
+import { imageOf } from '../../../../helpers/data/metadata-images.ts'
 
 const name = 'replica.alter.log.dirs.io.max.bytes.per.second'
 

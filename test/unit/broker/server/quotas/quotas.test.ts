@@ -12,8 +12,8 @@ import { rateWindow } from '../../../../../broker-core/broker/server/quotas/rate
 import { Rate } from '../../../../../broker-core/broker/server/quotas/rate.ts'
 import { Throttling } from '../../../../../broker-core/broker/server/quotas/throttling.ts'
 import { TokenBucket } from '../../../../../broker-core/broker/server/quotas/token-bucket.ts'
-import { createSimTime, simClock, simTimers } from '../../../../simulation/sim-clock.ts'
-import { imageOf } from '../images.ts'
+import { createSimTime, simClock, simTimers } from '../../../../helpers/simulation/sim-clock.ts'
+import { imageOf } from '../../../../helpers/data/metadata-images.ts'
 
 describe('QUO-03: rates', () => {
   it('a new window counts as ten seconds, so that the first requests are not a burst', () => {

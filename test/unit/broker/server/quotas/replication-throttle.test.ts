@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { configNameProblem, configsProblem } from '../../../../../broker-core/broker/controller/config-rules.ts'
 import { Rate } from '../../../../../broker-core/broker/server/quotas/rate.ts'
 import { ReplicationThrottle, throttledPartitions } from '../../../../../broker-core/broker/server/quotas/replication-throttle.ts'
-import { imageOf } from '../images.ts'
+import { imageOf } from '../../../../helpers/data/metadata-images.ts'
 
 describe('LEAD-12: throttled replicas', () => {
   it.each([
