@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { ensureDependencies, fail, projectFolder, requireNode } from '../src-main/setup/steps.mjs'
 import { describeUncoveredLines, parseChangedLines } from './setup/changed-lines.mjs'
+import { findRequirements } from './setup/find-requirements.mjs'
 import { runGit } from './setup/git.mjs'
 import { ImportGraph } from './setup/import-graph.mjs'
 import { describeOmittedTests, listAllTests, listQuickTests, needsBuild, selectTests } from './setup/select-tests.mjs'
@@ -15,7 +16,7 @@ import { withTestList } from './setup/suites.mjs'
 
 const usage = `Usage: npm run test:changed|test:watch|coverage -- [--since COMMIT] [--list|--omitted] [PATH…]
 
-Selects the quick tests that import an uncommitted change, and the virtual-time tests of its feature.
+Selects the quick tests that import an uncommitted change, and the tests of its feature, page or command.
   --since COMMIT  also the changes since this branch left COMMIT
   --list          print the test files instead of running them
   --omitted       print the related test files that would not run
@@ -144,6 +145,23 @@ async function measureCoverage(tests, sources) {
 
 async function runTests(tests, args = [], env = {}) {
   if (tests.some(needsBuild) && (await runNode(['test/setup/build.mjs'])) !== 0) return 1
+  const specs = tests.filter(test => test.endsWith('.spec.ts'))
+  const others = tests.filter(test => !specs.includes(test))
+  const status = others.length === 0 ? 0 : await runVitestFiles(others, args, env)
+  return status !== 0 || specs.length === 0 ? status : await runBrowserSpecs(specs)
+}
+
+async function runBrowserSpecs(specs) {
+  const { chromium } = await findRequirements(['chromium'])
+  if (chromium.path === undefined) {
+    say(`The browser specs cannot run: ${chromium.reason}`)
+    return 1
+  }
+  const args = ['node_modules/@playwright/test/cli.js', 'test', '--config', 'test/e2e', '--reporter=dot', ...specs]
+  return await runNode(args, { CHROME_PATH: chromium.path })
+}
+
+async function runVitestFiles(tests, args, env) {
   const common = ['run', `--maxWorkers=${availableParallelism()}`, '--silent=passed-only', '--reporter=dot']
   return await withTestList(tests, listEnv =>
     runNode(['node_modules/vitest/vitest.mjs', ...common, ...args], { ...env, ...listEnv }),

@@ -1,8 +1,9 @@
 // @ts-check
-// Chooses test files by what they import, and by the contract calls that they make.
+// Chooses test files by what they import, and by the contract calls and commands that they run.
 import { readdirSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
+import { findCommandTests, programs } from './command-tests.mjs'
 import { ImportGraph } from './import-graph.mjs'
 import { isInput, suiteInputs } from './suite-inputs.mjs'
 import { findTestFolder, testFolders } from './test-folders.mjs'
@@ -10,6 +11,9 @@ import { findTestFolder, testFolders } from './test-folders.mjs'
 /** Every test runs with these, and with what Vitest's configuration imports. */
 const runnerInput = /^(package-lock\.json|(.*\/)?tsconfig[^/]*\.json)$/
 const vitestConfig = 'vitest.config.ts'
+const uiFolder = 'src-renderer/'
+/** Beyond the quick tier, the suites whose tests of a changed command are selected. They need no JVM or other runtime. */
+const commandSuites = ['virtual-time', 'integration', 'interop']
 const readsSeed = /from 'fast-check'|\b(PROPERTY_SEED|CRASH_SEEDS|QUORUM_SEEDS)\b/
 const brokerFolder = 'broker-core/broker/'
 const productFile = /^(broker-core|src-main|src-renderer)\//
@@ -41,6 +45,12 @@ function listTests(folders) {
 const findSuite = test => findTestFolder(test)?.name ?? test.split('/')[2]?.replace('smoke', 'browser-smoke') ?? ''
 
 /**
+ * Tests start the UI and the programs from the build, so no import leads to them.
+ * @param {readonly string[]} tests
+ */
+export const createGraph = tests => new ImportGraph([...tests, vitestConfig, `${uiFolder}main.tsx`, ...programs.values()])
+
+/**
  * @typedef {object} Selection
  * @property {string[]} selected
  * @property {string[]} deferred Related tests that are too slow to be selected.
@@ -53,7 +63,7 @@ const findSuite = test => findTestFolder(test)?.name ?? test.split('/')[2]?.repl
  * @param {readonly string[]} tests
  * @returns {Selection}
  */
-export function selectTests(changed, tests, graph = new ImportGraph([...tests, vitestConfig])) {
+export function selectTests(changed, tests, graph = createGraph(tests)) {
   const candidates = tests.map(toCandidate)
   const uses = readUses(graph)
   const found = { selected: new Set(), deferred: new Set(), distant: new Set() }
@@ -96,21 +106,53 @@ function createClassifier(path, tests, graph, uses) {
   const isProduct = productFile.test(path) && !path.endsWith('.md')
   const isTestCode = path.startsWith('test/')
   const featureTests = isProduct ? findFeatureTests(path, graph, uses) : dependents
+  const commandTests = findCommandTests(path, graph)
+  const isUi = isProduct && path.startsWith(uiFolder)
+  const pageSpecs = isUi ? findPageSpecs(path, tests, graph) : []
+  const hasComponentTest = tests.some(test => findSuite(test) === 'components' && dependents.has(test))
   return ({ test, suite, isQuick, mayStartApp }) => {
     const isLoaded = affectsAll || dependents.has(test)
-    // Most of the UI has no other tests than its component tests.
+    if (pageSpecs.includes(test)) return hasComponentTest ? 'deferred' : 'selected'
+    if (isUi && isLoaded && suite === 'components') return 'selected'
+    if (commandTests.files.has(test)) {
+      const isCheap = isQuick || (commandSuites.includes(suite) && !commandTests.isShared)
+      return isCheap ? 'selected' : 'deferred'
+    }
     if (isLoaded && (isQuick || suite === 'components')) {
       const isCheap = isQuick && !mayStartApp
       return isCheap || affectsAll || isTestCode || graph.findImporters(path).includes(test) ? 'selected' : 'deferred'
     }
-    const isInApp = isProduct && (path.startsWith('src-renderer/') ? test.startsWith('test/e2e/') : mayStartApp)
+    const isInApp = isProduct && (isUi ? test.startsWith('test/e2e/') : mayStartApp)
     if (!isLoaded && !isInApp) return undefined
     const isOfFeature = featureTests.has(test) || sharesBrokerSubject(path, test)
     if (isOfFeature) return suite === 'virtual-time' && (isProduct || isTestCode) ? 'selected' : 'deferred'
     if (isProduct && suite in suiteInputs && isInput(suite, path)) return 'deferred'
-    // A browser spec neither imports nor calls its feature, so only its name can tell.
-    return path.includes(`/${posix.basename(test, '.spec.ts')}/`) ? 'deferred' : 'distant'
+    return isNamedAfterFolder(test, path) ? 'deferred' : 'distant'
   }
+}
+
+/**
+ * @param {string} spec
+ * @param {string} path
+ */
+const isNamedAfterFolder = (spec, path) => path.includes(`/${posix.basename(spec, '.spec.ts')}/`)
+
+/**
+ * Returns the browser specs of the pages that use a file of the UI. A spec imports nothing of its page, so it is named after the page's
+ * folder, or declares what it covers.
+ * @param {string} path
+ * @param {readonly string[]} tests
+ * @param {ImportGraph} graph
+ */
+function findPageSpecs(path, tests, graph) {
+  // The shell imports every page.
+  const users = [...graph.findDependents([path], file => file.startsWith(uiFolder) && !file.startsWith(`${uiFolder}app/`))]
+  return tests
+    .filter(test => ['browser', 'browser-smoke'].includes(findSuite(test)))
+    .filter(spec => {
+      const covered = listCoveredPaths(graph.getText(spec))
+      return users.some(file => isNamedAfterFolder(spec, file) || covered.some(prefix => file.startsWith(prefix)))
+    })
 }
 
 /**
@@ -143,7 +185,7 @@ function readUses(graph) {
 
 /**
  * A test that starts a cluster loads most of the product, so loading a file says little. A file's *feature* is the file and whatever
- * depends on it within its room, such as `src-main/admin`. A test of the feature imports a part of it directly, makes a contract call
+ * depends on it within its top-level folder, such as `src-main/admin`. A test of the feature imports a part of it directly, makes a contract call
  * whose handler does, or declares that it covers the file.
  * @param {string} path
  * @param {ImportGraph} graph
@@ -151,9 +193,9 @@ function readUses(graph) {
  * @returns {Set<string>} May also contain files that are not tests.
  */
 function findFeatureTests(path, graph, uses) {
-  // Each layer of the brokers is a room, or every change would lead through their wiring to the same tests.
-  const room = `${path.split('/', path.startsWith(brokerFolder) ? 3 : 2).join('/')}/`
-  const feature = callLayer.test(path) ? new Set([path]) : graph.findDependents([path], importer => importer.startsWith(room))
+  // Each layer of the brokers counts separately, or every change would lead through their wiring to the same tests.
+  const folder = `${path.split('/', path.startsWith(brokerFolder) ? 3 : 2).join('/')}/`
+  const feature = callLayer.test(path) ? new Set([path]) : graph.findDependents([path], importer => importer.startsWith(folder))
   const calls = new Set()
   for (const file of feature) {
     const defined = listDefinedCalls(file, graph)
@@ -175,7 +217,7 @@ export const listDefinedCalls = (path, graph) =>
   callLayer.test(path) ? [...graph.getText(path).matchAll(callDefinition)].map(([, name = '']) => name) : []
 
 /**
- * Neither imports nor calls lead to code that runs in the background or inside a broker. A test names such files or folders in lines of
+ * Neither imports nor calls lead to code that runs in the background, in a broker or in a browser. A test names such files or folders in lines of
  * the form `// Covers: PATH PATH…`.
  * @param {string} text
  */

@@ -1,8 +1,10 @@
-// `test:changed` reads handlers and tests as text. These tests fail if it no longer understands them.
+// `test:changed` reads handlers, commands and tests as text. These tests fail if it no longer understands them.
 import { expect, it } from 'vitest'
+import { commandNames } from '../../src-main/cli/commands.ts'
 import { contract } from '../../src-main/contract/contract.ts'
+import { listCommandEntries } from '../setup/command-tests.mjs'
 import { ImportGraph } from '../setup/import-graph.mjs'
-import { listAllTests, listCoveredPaths, listDefinedCalls } from '../setup/select-tests.mjs'
+import { createGraph, listAllTests, listCoveredPaths, listDefinedCalls, selectTests } from '../setup/select-tests.mjs'
 
 const tests = listAllTests()
 const graph = new ImportGraph([...tests, 'src-main/library/test-cluster/test-handlers.ts'])
@@ -16,11 +18,27 @@ it('finds the handler of every contract call', () => {
   ).toEqual([])
 })
 
+const appGraph = createGraph(tests)
+
+it('finds the entry of every command', () => {
+  const found = [...listCommandEntries(appGraph)].filter(([, entry]) => appGraph.getText(entry) !== '').map(([name]) => name)
+  expect(found.sort(), 'see `commandLoader` in command-tests.mjs').toEqual([...commandNames.kafka, ...commandNames.ours].sort())
+})
+
+it.each([
+  ['src-main/cli/own/lag/lag.ts', 'test/integration/lag-reasons.test.ts'],
+  ['src-main/cli/mcp/mcp.ts', 'test/guards/read-only-programs.test.ts'],
+  ['src-main/programs/up.ts', 'test/integration/project-up.test.ts'],
+  ['src-renderer/features/labs/labs-page.tsx', 'test/e2e/browser/labs.spec.ts'],
+])('a change to %s selects %s', (path, test) => {
+  expect(selectTests([path], tests, appGraph).selected).toContain(test)
+})
+
 it('a test loads whatever it declares that it covers', () => {
-  const findUsers = (prefix: string) => graph.findDependents(graph.listFiles().filter(path => path.startsWith(prefix)))
+  const findUsers = (prefix: string) => appGraph.findDependents(appGraph.listFiles().filter(path => path.startsWith(prefix)))
   const stale = tests.flatMap(test =>
     listCoveredPaths(graph.getText(test))
-      .filter(prefix => !findUsers(prefix).has(test))
+      .filter(prefix => !findUsers(prefix).has(test.endsWith('.spec.ts') ? 'src-renderer/main.tsx' : test))
       .map(prefix => `${test}: ${prefix}`),
   )
   expect(stale).toEqual([])

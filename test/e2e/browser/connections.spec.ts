@@ -1,3 +1,4 @@
+// Covers: src-renderer/features/kafka-connect/
 import { fileURLToPath } from 'node:url'
 import { expect, type Page } from '@playwright/test'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'

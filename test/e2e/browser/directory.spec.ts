@@ -1,3 +1,4 @@
+// Covers: src-renderer/features/storage/ src-renderer/features/transactions/
 import { expect, test } from '@playwright/test'
 import { unpackRecording } from '../../helpers/data/recorded-directories.ts'
 import { removeDataFolder, startServe } from '../../helpers/app/serve-process.ts'

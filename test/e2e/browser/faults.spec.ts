@@ -1,3 +1,4 @@
+// Covers: src-renderer/features/scenarios/ src-renderer/app/pages/faults-page.tsx src-renderer/app/pages/scenarios-page.tsx
 import { readFileSync } from 'node:fs'
 import { expect, type Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/app/workbench-call.ts'

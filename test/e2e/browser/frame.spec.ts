@@ -1,3 +1,4 @@
+// Covers: src-renderer/app/palette/ src-renderer/app/sidebar/
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, type Page } from '@playwright/test'

@@ -1,3 +1,4 @@
+// Covers: src-renderer/features/groups/share/
 import { expect, type Page } from '@playwright/test'
 import { Producer } from '../../../broker-core/client/node/index.ts'
 import { openShareGroup } from '../../helpers/clients/share-group.ts'

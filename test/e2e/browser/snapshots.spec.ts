@@ -1,3 +1,4 @@
+// Covers: src-renderer/features/slices/ src-renderer/app/pages/snapshots-page.tsx
 import { readFileSync } from 'node:fs'
 import { expect, type Page, test } from '@playwright/test'
 import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'

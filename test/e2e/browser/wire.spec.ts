@@ -1,3 +1,4 @@
+// Covers: src-renderer/features/requests/
 import { readFileSync } from 'node:fs'
 import { expect } from '@playwright/test'
 import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'

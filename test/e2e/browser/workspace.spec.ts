@@ -1,3 +1,4 @@
+// Covers: src-renderer/app/tabs/ src-renderer/app/restore-tabs.ts src-renderer/app/address.ts
 import { expect } from '@playwright/test'
 import { test } from '../../helpers/app/shared-serve.ts'
 import {

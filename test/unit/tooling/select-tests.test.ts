@@ -25,7 +25,7 @@ it.each([
   [unit, { selected: [unit] }],
   [guard, { selected: [guard] }],
   ['src-renderer/form.tsx', { selected: [form] }],
-  ['src-renderer/button.tsx', { deferred: [form], untested: ['src-renderer/button.tsx'] }],
+  ['src-renderer/button.tsx', { selected: [form] }],
   ['test/setup/folders.mjs', { selected: tests }],
   ['src-main/a.ts', { selected: [unit], distant: [guard] }],
   ['src-main/lazy.ts', { selected: [unit], distant: [guard] }],
@@ -97,6 +97,57 @@ it('relates the code of a broker to the tests that share a word with it, and to 
     deferred: [client],
     distant: [other],
   })
+})
+
+const toSpec = (name: string) => `test/e2e/browser/${name}.spec.ts`
+
+it.each<[string, string[], string[]]>([
+  ['features/topics/list.tsx', [form], [toSpec('topics')]],
+  ['features/topics/menu.tsx', [toSpec('topics')], []],
+  ['features/requests/page.tsx', [toSpec('wire')], []],
+  ['charts/flow.tsx', [toSpec('wire')], []],
+  ['app/shell.tsx', [], []],
+])('in the UI, a change to %s selects %j and defers %j', (path, selected, deferred) => {
+  const uiTests = [form, toSpec('topics'), toSpec('wire')]
+  const files: Record<string, string> = {
+    [form]: "import '../../src-renderer/features/topics/list.tsx'",
+    [toSpec('wire')]: '// Covers: src-renderer/features/requests/',
+    'src-renderer/app/shell.tsx': "import '../features/topics/menu.tsx'\nimport '../features/requests/page.tsx'",
+    'src-renderer/features/requests/page.tsx': "import '../../charts/flow.tsx'",
+  }
+  const graph = new ImportGraph([...uiTests, 'src-renderer/app/shell.tsx'], file => files[file] ?? '')
+  expect(selectTests([`src-renderer/${path}`], uiTests, graph)).toMatchObject({ selected, deferred })
+})
+
+const [lagTest, browseTest, upTest] = ['test/integration/lag.test.ts', 'test/guards/browse.test.ts', 'test/interop/up.test.ts']
+const javaTest = 'test/interop/java/lag.test.ts'
+const cliTests = [lagTest, browseTest, upTest, javaTest, 'test/integration/other.test.ts']
+const cliSources: Record<string, string> = {
+  [lagTest]: "import '../helpers/cli.ts'\nrunCli(['lag', '--json'])",
+  [browseTest]: "import '../helpers/tour.ts'",
+  [upTest]: "spawn('up.js')",
+  [javaTest]: "spawn('kafka-commands.js', 'lag')",
+  'test/integration/other.test.ts': "import '../helpers/serve.ts'\nshowColumn('lag')",
+  'test/helpers/cli.ts': "import '../../src-main/cli/run-command.ts'",
+  'test/helpers/tour.ts': "import './cli.ts'\nrun('browse orders')",
+  'test/helpers/serve.ts': "spawn('serve.js')",
+  'src-main/cli/run-command.ts': "import './commands.ts'\nimport './options.ts'",
+  'src-main/cli/commands.ts': ['lag', 'browse']
+    .map(name => `  ${name}: async () => (await import('./${name}.ts')).run`)
+    .join('\n'),
+  'src-main/cli/lag.ts': "import './lag-table.ts'",
+  'src-main/programs/up.ts': "import '../cli/project.ts'",
+}
+
+it.each<[string, string[], string[]]>([
+  ['cli/lag-table.ts', [lagTest], [browseTest, javaTest]],
+  ['cli/browse.ts', [browseTest], []],
+  ['cli/project.ts', [upTest], []],
+  ['cli/options.ts', [browseTest], [lagTest, javaTest]],
+  ['programs/serve.ts', [], []],
+])('in the CLI, a change to %s selects %j and defers %j', (path, selected, deferred) => {
+  const graph = new ImportGraph([...cliTests, 'src-main/programs/up.ts'], file => cliSources[file] ?? '')
+  expect(selectTests([`src-main/${path}`], cliTests, graph)).toMatchObject({ selected, deferred })
 })
 
 it('lists a test once if several changes relate to it', () => {
