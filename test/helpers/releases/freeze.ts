@@ -230,7 +230,8 @@ async function archiveTypes(folder: string, target: string): Promise<Frozen['typ
 }
 
 async function archive(file: string, cwd: string, paths: readonly string[]): Promise<void> {
-  await run('tar', ['-czf', file, '--numeric-owner', ...paths], { cwd })
+  // The spare file has 4 MiB of random bytes, and a start creates it again.
+  await run('tar', ['-czf', file, '--numeric-owner', '--exclude=brokerbench.spare', ...paths], { cwd })
 }
 
 const source = async <T>(path: string): Promise<T> =>
