@@ -4,6 +4,7 @@ import { beforeEach, expect, it } from 'vitest'
 import { openThrottleStore } from '../../../src-main/admin/topics/throttle-store.ts'
 import { previewConnectionsFile } from '../../../src-main/connections/sharing/connections-file.ts'
 import { openDesktopSession } from '../../../src-main/desktop/desktop-session.ts'
+import { clusterFile } from '../../../src-main/local-cluster/data/data-directory.ts'
 import { inspectProjectData } from '../../../src-main/settings/project/project-data.ts'
 import { locateWorkspace } from '../../../src-main/settings/workspace-files.ts'
 import { copyReleasedAppFiles } from '../../helpers/releases/released-app-files.ts'
@@ -30,4 +31,9 @@ it('restores the desktop session of 0.5.0', () => {
 
 it("trusts a project's data directory that 0.5.0 marked with the user's key", () => {
   expect(inspectProjectData(join(folder, 'project-data'), folder)).toBe('own')
+})
+
+it("reads every field of a project's cluster.json of 0.6.0, with the ports of its registry and workbench", () => {
+  const stored = JSON.parse(readFileSync(join(copyReleasedAppFiles('0.6.0'), 'cluster.json'), 'utf8')) as object
+  expect(clusterFile.parse(stored)).toMatchObject(stored)
 })

@@ -1,16 +1,30 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { assert, expect, it } from 'vitest'
 import { locateWorkspace, WindowFile } from '../../../../src-main/settings/workspace-files.ts'
+import { parseClusterLink } from '../../../../src-main/shared/cluster-link.ts'
 import { parseWindow, serializeWindow } from '../../../../src-renderer/app/tabs/saved-window.ts'
+import { routeFromLink } from '../../../../src-renderer/navigation/link-route.ts'
 import { copyReleasedAppFiles } from '../../../helpers/releases/released-app-files.ts'
 
 it.each([
-  ['the local cluster', undefined],
-  ['an opened cluster', { bootstrap: ['kafka.invalid:9092'] }],
-])('loses nothing of the window that 0.5.0 saved for %s', async (_, opened) => {
-  const file = new WindowFile(locateWorkspace(copyReleasedAppFiles('0.5.0'), opened), 1)
+  ['0.5.0', 'the local cluster', undefined],
+  ['0.5.0', 'an opened cluster', { bootstrap: ['kafka.invalid:9092'] }],
+  ['0.6.0', 'tabs with several topics', undefined],
+])('loses nothing of the window that %s saved for %s', async (version, _, opened) => {
+  const file = new WindowFile(locateWorkspace(copyReleasedAppFiles(version), opened), 1)
   await file.load(problem => expect.fail(problem))
   assert(file.text !== null)
   const { layout, states, isDamaged, ...origin } = parseWindow(file.text)
   expect(isDamaged).toBe(false)
   expect(JSON.parse(serializeWindow({ layout, states }, origin).text)).toMatchObject(JSON.parse(file.text) as object)
+})
+
+it('opens the same cluster and page for the links that 0.6.0 copied', () => {
+  const text = readFileSync(join(copyReleasedAppFiles('0.6.0'), 'links.json'), 'utf8')
+  for (const { url, ...expected } of JSON.parse(text) as { url: string }[]) {
+    const link = parseClusterLink(url)
+    assert(link !== undefined && 'page' in link, url)
+    expect({ cluster: link, route: routeFromLink(link, 'local') }).toMatchObject(expected)
+  }
 })

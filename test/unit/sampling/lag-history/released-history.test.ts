@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { decodePartitionLags, decodePartitionList } from '../../../../src-main/sampling/lag-history/series-codec.ts'
-import { createHistoryFolder } from '../../../helpers/data/lag-history.ts'
+import { createHistoryFolder, type TestStore } from '../../../helpers/data/lag-history.ts'
 
 const period = { fromMs: Date.parse('2026-11-17T00:00:00Z'), toMs: Date.parse('2026-11-21T13:00:00Z'), max: 5_000 }
 
@@ -15,6 +15,19 @@ async function openReleased(version: string) {
   const store = await open(period.toMs)
   await store.settled()
   return { store, problems, results: JSON.parse(readFileSync(join(fixture, 'results.json'), 'utf8')) as object }
+}
+
+async function readRebuilt(store: TestStore) {
+  return (await store.readRebuilt('billing', period)).map(stretch => ({
+    ...stretch,
+    samples: stretch.samples.map(({ partitions, ...totals }) => ({
+      ...totals,
+      partitions: partitions && {
+        list: decodePartitionList(partitions.list),
+        lags: decodePartitionLags(partitions.lags, 2).join(),
+      },
+    })),
+  }))
 }
 
 // It has peaks, samples and a journal, with stalls, gaps and unknown lags.
@@ -30,20 +43,17 @@ it('reads from the lag history of 0.4.0 what that release read', async () => {
 
 it('reads the rebuilt lag and the lower bounds of time lag that 0.5.0 stored', async () => {
   const { store, problems, results } = await openReleased('0.5.0')
-  const rebuilt = (await store.readRebuilt('billing', period)).map(stretch => ({
-    ...stretch,
-    samples: stretch.samples.map(({ partitions, ...totals }) => ({
-      ...totals,
-      partitions: partitions && {
-        list: decodePartitionList(partitions.list),
-        lags: decodePartitionLags(partitions.lags, 2).join(),
-      },
-    })),
-  }))
+  const rebuilt = await readRebuilt(store)
   // That release called rebuilt lag exact, or a lower bound.
   const released = results as { history: object; rebuilt: { samples: { lag: { kind: string; isPartial?: boolean } }[] }[] }
   for (const { lag } of released.rebuilt.flatMap(it => it.samples))
     Object.assign(lag, { kind: 'estimated' }, lag.kind === 'at-least' && { isPartial: true })
   expect({ history: await store.read('billing', period), rebuilt }).toMatchObject(released)
+  expect(problems).toEqual([])
+})
+
+it('reads the estimates, commit activity, possible stalls and skips that 0.6.0 rebuilt', async () => {
+  const { store, problems, results } = await openReleased('0.6.0')
+  expect({ rebuilt: await readRebuilt(store) }).toMatchObject(results)
   expect(problems).toEqual([])
 })
