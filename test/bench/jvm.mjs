@@ -1,19 +1,18 @@
 // Compares @Brokerbench with Spring's @EmbeddedKafka, each in new JVMs with default options.
 import { execFileSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { version } from '../../packaging/runtime/runtime.mjs'
-import { fail } from '../../src-main/setup/steps.mjs'
 import { fetchJars } from '../helpers/clients/kafka-jars.mjs'
 import { measureColumns } from '../helpers/benchmarks/measure.mjs'
 
-export const caption = 'needs `npm run package:jvm`. It uses one broker and Spring for Apache Kafka 4.0.'
+export const caption = 'uses one broker and Spring for Apache Kafka 4.0.'
 export const parts = { fixtures }
 
-/** Compiles the fixtures, and returns their class path. */
+/** Builds the jars, compiles the fixtures, and returns their class path. */
 export async function prepare({ checkout, scratch }) {
-  const repository = join(checkout, 'dist', 'maven', 'org', 'brokerbench')
-  if (!existsSync(repository)) fail('First run: npm run package:jvm')
+  const dist = join(scratch, 'dist')
+  execFileSync(process.execPath, [join(checkout, 'packaging', 'jvm', 'build.mjs'), '--out', dist], { stdio: 'inherit' })
+  const repository = join(dist, 'maven', 'org', 'brokerbench')
   const ids = ['brokerbench-junit', `brokerbench-runtime-${process.platform}-${process.arch}`]
   const jars = ids.map(id => join(repository, id, version, `${id}-${version}.jar`))
   const sources = join(import.meta.dirname, 'jvm')
