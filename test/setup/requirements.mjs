@@ -40,6 +40,13 @@ export function findKcat() {
   return path ? { path } : { reason: 'kcat is not on this machine' }
 }
 
+/** Compiles the benchmarks' load generator into the user's cache. */
+export function findLoadGenerator() {
+  if (process.platform !== 'linux') return { reason: 'the load generator needs Linux' }
+  const { status, stdout, stderr, error } = spawnSync(join(projectFolder, 'test', 'peers', 'load', 'build'), { encoding: 'utf8' })
+  return status === 0 ? { path: stdout.trim() } : { reason: error?.message ?? stderr.trim().split('\n').at(-1) }
+}
+
 export function findSshd() {
   const path = process.platform === 'win32' ? undefined : (onPath(['sshd']) ?? ['/usr/sbin/sshd'].find(existsSync))
   return path ? { path } : { reason: 'the server of OpenSSH is not on this machine (openssh-server)' }

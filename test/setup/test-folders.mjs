@@ -61,6 +61,13 @@ export const testFolders = [
   { name: 'java', folder: 'interop/java', tier: 'full', timeoutMs: 5 * minuteMs, needs: ['kafka', 'kcat', 'kdc'] },
   { name: 'matrix', folder: 'interop/matrix', tier: 'full', timeoutMs: 20 * minuteMs, needs: ['kafka', 'librdkafka'] },
   { name: 'record-histories', folder: 'simulation/many-histories', tier: 'full', timeoutMs: 15 * minuteMs },
+  {
+    name: 'benchmarks',
+    folder: 'bench',
+    tier: 'full',
+    timeoutMs: 15 * minuteMs,
+    needs: ['kafka', 'kcat', 'librdkafka', 'load-generator', 'python-tools', 'chromium', 'electron', 'display'],
+  },
   { name: 'project-year', folder: 'project-year', tier: 'full', timeoutMs: 40 * minuteMs },
   { name: 'lag-histories', folder: 'lag-histories', tier: 'full', timeoutMs: 10 * minuteMs },
   { name: 'damage', folder: 'damage', tier: 'full', timeoutMs: 2 * minuteMs },

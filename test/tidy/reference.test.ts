@@ -15,13 +15,13 @@ it('http-api.md names exactly the calls of the OpenAPI file', () => {
 })
 
 it('performance.md has the command of every benchmark, and of no other', () => {
-  const benchmarks = findAll(readText('test/bench/run.mjs'), /^ {2}'?([\w-]+)'?: \{\s+file:/gm)
+  const benchmarks = findAll(readText('test/bench/benchmark-list.mjs'), /^ {2}'?([\w-]+)'?: \{\s+file:/gm)
   const named = findAll(readText('docs/reference/performance.md'), /npm run bench -- ([a-z-]+)/g)
   expect([...new Set(named)]).toEqual(benchmarks)
 })
 
 it('performance.md has a marked section for every benchmark to rewrite', () => {
-  const benchmarks = findAll(readText('test/bench/run.mjs'), /^ {2}'?([\w-]+)'?: \{\s+file:/gm)
+  const benchmarks = findAll(readText('test/bench/benchmark-list.mjs'), /^ {2}'?([\w-]+)'?: \{\s+file:/gm)
   const marked = findAll(readText('docs/reference/performance.md'), /^<!-- ([a-z-]+) -->\n[^]*?^<!-- \/\1 -->$/gm)
   expect(marked).toEqual(expect.arrayContaining(benchmarks))
 })

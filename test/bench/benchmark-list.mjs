@@ -1,0 +1,34 @@
+// @ts-check
+
+/**
+ * @typedef {object} Benchmark
+ * @property {string} file
+ * @property {string} about
+ * @property {readonly string[]} [options] Those that it takes besides the common ones.
+ * @property {string} [skipReason] Why the suite `benchmarks` leaves it out. The suite runs every other one.
+ */
+
+/** @type {Readonly<Record<string, Benchmark>>} */
+export const benchmarks = {
+  throughput: { file: 'throughput.mjs', about: 'latency, throughput and compression', options: ['vs-kafka', 'vs-release'] },
+  failover: { file: 'failover.mjs', about: 'killed and stopped leaders', options: ['vs-kafka'] },
+  groups: { file: 'groups.mjs', about: 'consumer groups and transactions' },
+  growth: { file: 'growth.mjs', about: 'an idle cluster, and 10,000 topics' },
+  'test-cluster': { file: 'test-cluster.mjs', about: 'start and reset of a test cluster', options: ['vs-release'] },
+  python: { file: 'python.mjs', about: 'the pytest fixture' },
+  jvm: { file: 'jvm.mjs', about: '@Brokerbench beside @EmbeddedKafka' },
+  desktop: { file: 'desktop.mjs', about: 'start and memory of the packaged app', options: ['program', 'vs-release'] },
+  'long-run': { file: 'long-run.mjs', about: 'memory of the packaged app during an hour of traffic', options: ['program'] },
+  scan: { file: 'scan.mjs', about: 'JSON, Avro and Protobuf in the CLI, beside kcat', options: ['data', 'vs-release'] },
+  search: { file: 'search.mjs', about: 'seeking and searching in the UI', options: ['vs-release'] },
+  'topic-set': { file: 'topic-set.mjs', about: 'searching and following 500 small topics' },
+  ui: { file: 'ui.mjs', about: 'export, Live, tabs and long lists in the UI' },
+  scale: { file: 'scale.mjs', about: 'a simulated cluster with 15,000 groups', options: ['minutes', 'conditions', 'vs-release'] },
+  'past-lag': { file: 'past-lag.mjs', about: 'rebuilt lag beside an independent sampler; an hour each', options: ['vs-kafka'] },
+  compare: { file: 'compare.mjs', about: 'comparing two topics', options: ['vs-release'] },
+  snapshots: { file: 'snapshots.mjs', about: 'saving and restoring; needs 11 GB of disk' },
+  slices: { file: 'slices.mjs', about: 'slices', options: ['vs-release'] },
+  masking: { file: 'masking.mjs', about: 'masking', options: ['vs-release'] },
+  proxy: { file: 'proxy.mjs', about: 'the proxy, alternating with a direct connection' },
+  clients: { file: 'clients.mjs', about: 'brokerbench/client beside three other clients' },
+}
