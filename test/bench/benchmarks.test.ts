@@ -50,7 +50,7 @@ const specialCases: Readonly<Record<string, SpecialCase>> = {
 const manual = readFileSync(join(import.meta.dirname, '../../docs/reference/performance.md'), 'utf8')
 
 it.for(Object.entries(benchmarks))('%s produces its rows', async ([name, { options, skipReason }], context) => {
-  if (skipReason !== undefined) context.skip(skipReason)
+  if (skipReason !== undefined) context.skip(`${skipReason}; run it with \`npm run bench -- ${name}\``)
   const { args = [], rows, fullSizeRows = [], minimums = {} } = specialCases[name] ?? {}
   const documented = rows ? new Map(rows.map(label => [label, new Map([['Brokerbench', 0]])])) : readDocumentedRows(name)
   expect(documented.size, 'rows in the manual').toBeGreaterThan(0)
