@@ -8,7 +8,8 @@ import { checkTargetFolder, fillFolder, writeExport } from '../../src-main/local
 import { reallyIgnoresCase, RuledFolder, ruleSets } from '../helpers/fakes/ruled-folder.ts'
 import { readSourceCluster } from '../../src-main/local-cluster/to-kafka/source-cluster.ts'
 import { readMetadata } from '../../src-main/local-cluster/to-kafka/stored-metadata.ts'
-import { runBuilt, scratchFolder, servicesIn } from '../helpers/clusters/exported-cluster.ts'
+import { runBuilt, readComposeServices } from '../helpers/clusters/exported-cluster.ts'
+import { scratchFolder } from '../helpers/system/scratch-folder.ts'
 import { recordingFolder } from '../helpers/data/recorded-directories.ts'
 
 /** `interop/java` has the tests in which Apache Kafka runs an export. */
@@ -37,7 +38,7 @@ it('writes private copies with new addresses, and leaves the source as it is', a
   expect(stdout).toContain('Clients connect to 127.0.0.1:31092,127.0.0.1:31093,127.0.0.1:31094')
   expect(contentOf(data)).toEqual(before)
   expect(readdirSync(to)).toEqual(['README.md', 'compose.yaml', 'kafka-1', 'kafka-2', 'kafka-3'])
-  expect(servicesIn(to)['kafka-2']?.ports).toEqual(['127.0.0.1:31093:9092'])
+  expect(readComposeServices(to)['kafka-2']?.ports).toEqual(['127.0.0.1:31093:9092'])
   expect(filesIn(to).filter(path => statSync(path).nlink > 1)).toEqual([])
   expect(statSync(join(to, 'kafka-2')).mode & 0o077).toBe(0)
   const segment = join('orders-0', '00000000000000000000.log')

@@ -10,7 +10,7 @@ import { eventually } from '../helpers/waiting/eventually.ts'
 import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { readAllRecords } from '../helpers/clients/read-records.ts'
 import {
-  endsOf,
+  fetchEndOffsets,
   type UnannouncedProducer,
   createUnannouncedProducer,
   openTransaction,
@@ -45,7 +45,7 @@ afterAll(async () => {
 })
 
 const write = (producer: UnannouncedProducer, value: string) => writeUnannounced(client, at, producer, value)
-const ends = () => endsOf(client, at)
+const ends = () => fetchEndOffsets(client, at)
 
 const verification = async (value: string) =>
   expect(

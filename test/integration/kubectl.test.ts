@@ -16,7 +16,8 @@ import { openTunnel } from '../../src-main/connections/tunnels/open-tunnel.ts'
 import { projectFolder } from '../helpers/app/serve-process.ts'
 import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 import { hiddenCluster } from '../helpers/clusters/tunnels/hidden-cluster.ts'
-import { isAlive, scratchFolder } from '../helpers/clusters/tunnels/servers.ts'
+import { isAlive } from '../helpers/clusters/tunnels/servers.ts'
+import { scratchFolder } from '../helpers/system/scratch-folder.ts'
 
 const fakeKubectl = fileURLToPath(new URL('../helpers/clusters/tunnels/kubectl.mjs', import.meta.url))
 const staging: KubectlSettings = { kind: 'kubectl', context: 'staging', namespace: null }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { emptyWorkbench, failedStep, hiddenCluster, roundTrip, tlsFixture } from '../helpers/clusters/tunnels/hidden-cluster.ts'
+import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../helpers/clusters/tunnels/hidden-cluster.ts'
+import { readTlsFixture } from '../helpers/data/tls-fixtures.ts'
 
 it('offers the typed address for a broker that advertises another, and reads its records there', async () => {
   const { ports } = await hiddenCluster({ advertises: () => '127.0.0.1:1', protocol: 'SASL_PLAINTEXT' })
@@ -19,7 +20,7 @@ it('checks the certificate against the advertised name, and not the reachable on
   const failureAs = (name: string, reachable: string) =>
     failedStep(workbench, {
       bootstrap: [`${name}:9093`],
-      security: { protocol: 'tls', caPem: tlsFixture('root-certificate') },
+      security: { protocol: 'tls', caPem: readTlsFixture('root-certificate') },
       route: { mappings: [`${name}=${reachable}:${ports[0]}`] },
     })
   expect(await failureAs('b1.kafka.example', '127.0.0.1')).toBeUndefined()

@@ -9,7 +9,7 @@ import { noSecrets } from '../../src-main/connections/connection-secrets.ts'
 import { tunneledNetwork } from '../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../src-main/connections/tunnels/open-tunnel.ts'
 import { emptyWorkbench, hiddenCluster, roundTrip } from '../helpers/clusters/tunnels/hidden-cluster.ts'
-import { scratchFolder } from '../helpers/clusters/tunnels/servers.ts'
+import { scratchFolder } from '../helpers/system/scratch-folder.ts'
 
 /** OpenSSH checks passwords only against the users of the system, so this is the server of the library. */
 it.each(['password', 'keyboard-interactive'])(

@@ -1,3 +1,4 @@
+// Covers: src-main/cli/kafka/
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'

@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { missingBefore, runCommandTour, runMcpTour, withProxy } from '../helpers/app/command-tour.ts'
+import { unsupportedStepsByRelease, runCommandTour, runMcpTour, withProxy } from '../helpers/app/command-tour.ts'
 import type { ProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
 import { type ServiceName, startRestrictedService } from '../helpers/clusters/restricted-services.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 
 const missingOnBoth = {
-  ...missingBefore['2.8'],
-  ...missingBefore['3.9'],
-  ...missingBefore['4.1'],
+  ...unsupportedStepsByRelease['2.8'],
+  ...unsupportedStepsByRelease['3.9'],
+  ...unsupportedStepsByRelease['4.1'],
   'broker configs': 'Managed services',
   'add ACL': 'DescribeAcls, 0.11',
   'list ACLs': 'DescribeAcls, 0.11',

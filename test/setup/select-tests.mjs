@@ -109,12 +109,13 @@ function createClassifier(path, tests, graph, uses) {
   const commandTests = findCommandTests(path, graph)
   const isUi = isProduct && path.startsWith(uiFolder)
   const pageSpecs = isUi ? findPageSpecs(path, tests, graph) : []
-  const hasComponentTest = tests.some(test => findSuite(test) === 'components' && dependents.has(test))
+  const hasComponentTest = isUi && hasOwnComponentTest(path, graph)
+  const isCli = path.startsWith('src-main/cli/')
   return ({ test, suite, isQuick, mayStartApp }) => {
     const isLoaded = affectsAll || dependents.has(test)
     if (pageSpecs.includes(test)) return hasComponentTest ? 'deferred' : 'selected'
     if (isUi && isLoaded && suite === 'components') return 'selected'
-    if (commandTests.files.has(test)) {
+    if (commandTests.files.has(test) || (isCli && declaresCoverage(test, path, graph))) {
       const isCheap = isQuick || (commandSuites.includes(suite) && !commandTests.isShared)
       return isCheap ? 'selected' : 'deferred'
     }
@@ -130,6 +131,24 @@ function createClassifier(path, tests, graph, uses) {
     return isNamedAfterFolder(test, path) ? 'deferred' : 'distant'
   }
 }
+
+/**
+ * A page's test loads other features through their tabs without rendering them, so a feature's own test must import one of its files.
+ * @param {string} path A file of the UI.
+ * @param {ImportGraph} graph
+ */
+function hasOwnComponentTest(path, graph) {
+  const folder = /^src-renderer\/features\/[^/]+\//.exec(path)?.[0] ?? uiFolder
+  const users = graph.findDependents([path], file => file.startsWith(folder) || file.startsWith('test/'))
+  return [...users].some(file => findSuite(file) === 'components')
+}
+
+/**
+ * @param {string} test
+ * @param {string} path
+ * @param {ImportGraph} graph
+ */
+const declaresCoverage = (test, path, graph) => listCoveredPaths(graph.getText(test)).some(prefix => path.startsWith(prefix))
 
 /**
  * @param {string} spec
@@ -149,10 +168,7 @@ function findPageSpecs(path, tests, graph) {
   const users = [...graph.findDependents([path], file => file.startsWith(uiFolder) && !file.startsWith(`${uiFolder}app/`))]
   return tests
     .filter(test => ['browser', 'browser-smoke'].includes(findSuite(test)))
-    .filter(spec => {
-      const covered = listCoveredPaths(graph.getText(spec))
-      return users.some(file => isNamedAfterFolder(spec, file) || covered.some(prefix => file.startsWith(prefix)))
-    })
+    .filter(spec => users.some(file => isNamedAfterFolder(spec, file) || declaresCoverage(spec, file, graph)))
 }
 
 /**

@@ -3,7 +3,7 @@ import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
 import type { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { bulk, sampleCases } from '../helpers/project/bulk.ts'
-import { endsOf, createUnannouncedProducer, writeUnannounced } from '../helpers/clients/unannounced-writes.ts'
+import { fetchEndOffsets, createUnannouncedProducer, writeUnannounced } from '../helpers/clients/unannounced-writes.ts'
 import { transactional } from './ledger-clients.ts'
 import { createMachine, runPowerCut } from './power-cut.ts'
 import { onlyKafkaErrors, pause } from '../helpers/simulation/sim-clients.ts'
@@ -85,7 +85,7 @@ it.each(bulk([], [...versions]))(
       const producer = transactional(client, 'till')
       await transact(producer, 1, 'open')
       await restartWith(machine, {})
-      expect(await endsOf(client, at)).toEqual({ stable: 0, end: 1 })
+      expect(await fetchEndOffsets(client, at)).toEqual({ stable: 0, end: 1 })
       await producer.commitTransaction()
       expect([await machine.readAll(client), machine.recovered]).toEqual([['1'], []])
     })
@@ -122,7 +122,7 @@ it('TXN-17: without verification, a hanging transaction stays as it is', async (
       machine.context.env.clock.nowMs(),
     )
     await restartWith(machine, {})
-    expect(await endsOf(client, at)).toEqual({ stable: 0, end: 1 })
+    expect(await fetchEndOffsets(client, at)).toEqual({ stable: 0, end: 1 })
   })
 })
 

@@ -1,3 +1,4 @@
+// Covers: src-renderer/app/topic/topic-set-page.tsx
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'

@@ -1,4 +1,4 @@
-// Covers: src-renderer/main.tsx src-renderer/app/app.tsx src-renderer/styles/
+// Covers: src-renderer/main.tsx src-renderer/app/ src-renderer/styles/
 import { expect, type Page, test } from '@playwright/test'
 import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
 import { commitOffsets, createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'

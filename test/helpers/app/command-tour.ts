@@ -177,7 +177,7 @@ export async function withProxy<T>(bootstrap: string, use: (address: string) => 
 }
 
 /** The steps that fail on every cluster without the APIs of the named release, by what they ask for. */
-export const missingBefore = {
+export const unsupportedStepsByRelease = {
   '2.8': {
     producers: 'DescribeProducers, 2.8',
     'hanging transactions': 'DescribeProducers, 2.8',

@@ -1,6 +1,6 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect } from 'vitest'
-import { areShared, GroupMember } from '../clients/group-member.ts'
+import { isFullyAssigned, GroupMember } from '../clients/group-member.ts'
 import { until } from '../clients/json-process.ts'
 import { createWithKafkajs } from '../clients/kafkajs-topic.ts'
 
@@ -25,7 +25,7 @@ export async function playGroupLife({ bootstrap, newMember, topic }: Scenario): 
   const gone: GroupMember[] = []
   const texts = () => members.map((member, index) => `member ${index}: ${member.text}`).join('\n')
   async function settle(step: string): Promise<void> {
-    await until(`${step}: every partition has one owner`, () => areShared(members, all), texts)
+    await until(`${step}: every partition has one owner`, () => isFullyAssigned(members, all), texts)
     await writer.write()
     await until(`${step}: every record is read`, () => missing(writer.sent, [...members, ...gone]) === 0, texts)
   }

@@ -9,7 +9,7 @@ import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { openConnection, type OutboundConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
-import { type Eventually, eventuallyIn } from '../waiting/eventually.ts'
+import { type Eventually, createEventually } from '../waiting/eventually.ts'
 import { steadyEnv } from '../waiting/steady-env.ts'
 import { describeLogDirs } from '../../../broker-core/kafka/protocol/messages/35-describe-log-dirs.ts'
 
@@ -44,7 +44,7 @@ export function createBrokerRequester(env: Env = realEnv): BrokerRequester {
     return opened
   }
   return {
-    eventually: eventuallyIn(env),
+    eventually: createEventually(env),
     async call(port, api, request, version) {
       const connection = await connectionTo(port)
       return await connection.call(api, version ?? connection.negotiatedVersion(api) ?? api.versions[1], request)

@@ -47,7 +47,7 @@ export class GroupMember {
 }
 
 /** Whether each of the partitions `all` has exactly one owner, and no member is without partitions. */
-export function areShared(members: readonly GroupMember[], all: readonly string[]): boolean {
+export function isFullyAssigned(members: readonly GroupMember[], all: readonly string[]): boolean {
   const owned = members.flatMap(member => member.owned ?? [])
   const isFair = members.every(member => (member.owned?.length ?? 0) > 0)
   return isFair && owned.length === all.length && all.every(partition => owned.includes(partition))

@@ -68,7 +68,7 @@ export async function openTransaction(client: KafkaClient, at: TopicPartition, v
 }
 
 /** The last stable offset and the high watermark. */
-export async function endsOf(
+export async function fetchEndOffsets(
   client: KafkaClient,
   at: TopicPartition,
 ): Promise<{ readonly stable: number; readonly end: number }> {

@@ -1,9 +1,8 @@
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import { newDataFolder, projectFolder, removeDataFolder } from '../app/serve-process.ts'
+import { projectFolder } from '../app/serve-process.ts'
 
 export interface ComposeService {
   readonly image: string
@@ -15,15 +14,8 @@ export interface ComposeService {
   readonly ports: readonly string[]
 }
 
-export const servicesIn = (folder: string) =>
+export const readComposeServices = (folder: string) =>
   (parse(readFileSync(join(folder, 'compose.yaml'), 'utf8')) as { services: Record<string, ComposeService> }).services
-
-/** It is removed after the test. */
-export function scratchFolder(): string {
-  const folder = newDataFolder()
-  onTestFinished(() => removeDataFolder(folder))
-  return folder
-}
 
 /** Runs a built program to its end. */
 export const runBuilt = (entry: 'export' | 'kafka-commands', ...args: readonly string[]) =>

@@ -3,7 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { freePorts } from '../system/free-ports.ts'
-import { restartable, scratchFolder } from './tunnels/servers.ts'
+import { restartable } from './tunnels/servers.ts'
+import { scratchFolder } from '../system/scratch-folder.ts'
 
 /** Without these, Kerberos would look for realms and host names in the DNS. */
 const withoutDns = `[libdefaults]

@@ -86,12 +86,12 @@ export async function scriptedBroker(port = 0): Promise<ScriptedBroker> {
   return broker
 }
 
-export const namedById = { topicId: 'BBBBBBBBBBBBBBBBBBBBBA', name: 'known-to-the-broker' }
+export const topicWithId = { topicId: 'BBBBBBBBBBBBBBBBBBBBBA', name: 'known-to-the-broker' }
 
 function answerHealthily({ header, body, answer }: Asked, { clusterId, brokers }: ScriptedBroker): void {
   const apiKeys = allApis.map(({ key, versions }) => ({ apiKey: key, minVersion: versions[0], maxVersion: versions[1] }))
   if (header.apiKey === apiVersions.key) return answer(apiVersions, { apiKeys })
-  const topic = { ...namedById, errorCode: 0, isInternal: false, partitions: [], topicAuthorizedOperations: -(2 ** 31) }
+  const topic = { ...topicWithId, errorCode: 0, isInternal: false, partitions: [], topicAuthorizedOperations: -(2 ** 31) }
   const topics = (body as RequestOf<typeof metadata>).topics?.length ? [topic] : []
   answer(metadata, { clusterId, topics, brokers: brokers.map(it => ({ ...it, rack: null })) })
 }

@@ -8,7 +8,7 @@ import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metada
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
 import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { allApis } from '../../../broker-core/kafka/protocol/registry.ts'
-import { answering, env, server, type Server } from '../system/loopback.ts'
+import { createFakeDispatch, env, server, type Server } from '../system/loopback.ts'
 
 /** A request that a scripted broker received. */
 export interface ReceivedRequest {
@@ -94,7 +94,7 @@ export async function scriptedCluster(brokers = 2): Promise<ScriptedCluster> {
   cluster.answer(metadata, body => metadataOf(cluster, body))
   cluster.answer(findCoordinator, (body, { version }) => coordinatorOf(cluster, body, version))
   for (let nodeId = 1; nodeId <= brokers; nodeId++) {
-    const dispatch = answering(({ api, version, body }) => {
+    const dispatch = createFakeDispatch(({ api, version, body }) => {
       heard.push({ nodeId, api: api.name, version, body })
       const answer = answers.get(api.key)
       if (answer === undefined) throw new Error(`the script has no answer to ${api.name}`)

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectFolder } from '../app/serve-process.ts'
 import type { Example } from '../project/documentation.ts'
-import type { JsonSchema } from './narrowings.ts'
+import type { JsonSchema } from './narrowed-inputs.ts'
 
 export const releasesFolder = join(projectFolder, 'test', 'fixtures', 'releases')
 

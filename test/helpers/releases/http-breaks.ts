@@ -1,5 +1,5 @@
 import { parse } from 'yaml'
-import { choicesOf, narrowings, type JsonSchema } from './narrowings.ts'
+import { choicesOf, narrowings, type JsonSchema } from './narrowed-inputs.ts'
 
 interface Body {
   readonly description?: string

@@ -9,7 +9,7 @@ import type { Operation } from '../../../src-main/contract/calls/common.ts'
 import * as flagTables from '../../../src-main/setup/flags.mjs'
 import { commandOf, run, type Installation } from './programs.ts'
 import type { CommandWords, Frozen } from './frozen.ts'
-import type { JsonSchema } from './narrowings.ts'
+import type { JsonSchema } from './narrowed-inputs.ts'
 
 /** Leaves out the internal fields. */
 export function inputSchema(input: z.ZodType): JsonSchema {

@@ -4,7 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Env } from '../../../broker-core/kafka/env/env.ts'
 import { noDisk } from '../fakes/no-disk.ts'
 import { batchOf, type BrokerRequester, createBrokerRequester } from '../clients/broker-requests.ts'
-import { type Eventually, eventuallyIn } from '../waiting/eventually.ts'
+import { type Eventually, createEventually } from '../waiting/eventually.ts'
 import { caughtUp, portsIn } from '../waiting/caught-up.ts'
 import { smallInternalTopics } from '../clusters/in-process-cluster.ts'
 import { pause } from './sim-clients.ts'
@@ -89,7 +89,7 @@ function defaultProperties(brokers: number): Record<string, string> {
 
 function connect(world: SimWorld, cluster: SimCluster): Simulated {
   const { env } = world.start({ name: 'clients', disk: noDisk })
-  const eventually = eventuallyIn(env)
+  const eventually = createEventually(env)
   return {
     world,
     cluster,

@@ -60,7 +60,7 @@ export const framed = (content: Uint8Array | string): Buffer => {
 }
 
 /** Answers requests of some APIs as a broker would; `answers` gives the body. */
-export function answering(
+export function createFakeDispatch(
   answers: (request: { api: Api; version: number; body: unknown; clientId: string | null }) => unknown,
 ): InboundOptions['dispatch'] {
   return async frame => {

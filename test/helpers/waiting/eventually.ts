@@ -4,7 +4,7 @@ import { steadyEnv } from './steady-env.ts'
 /** Polls `check` until it returns a value. */
 export type Eventually = <T>(check: () => Promise<T | undefined> | T | undefined, what: string, withinMs?: number) => Promise<T>
 
-export function eventuallyIn({ clock, timers }: Pick<Env, 'clock' | 'timers'>): Eventually {
+export function createEventually({ clock, timers }: Pick<Env, 'clock' | 'timers'>): Eventually {
   return async (check, what, withinMs = 60_000) => {
     const deadlineMs = clock.monotonicMs() + withinMs
     let last: unknown
@@ -22,4 +22,4 @@ export function eventuallyIn({ clock, timers }: Pick<Env, 'clock' | 'timers'>): 
   }
 }
 
-export const eventually: Eventually = eventuallyIn(steadyEnv())
+export const eventually: Eventually = createEventually(steadyEnv())

@@ -7,7 +7,8 @@ import { brokerConfig } from '../../../broker-core/broker/config/broker-config.t
 import { nodeProperties } from '../../../src-main/local-cluster/cluster-shape.ts'
 import { savedSnapshots } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
 import { Admin, Consumer, Producer, propertiesFromFile, ShareConsumer } from '../../../src-main/library/client/index.ts'
-import { runBuilt, scratchFolder, servicesIn } from '../../helpers/clusters/exported-cluster.ts'
+import { runBuilt, readComposeServices } from '../../helpers/clusters/exported-cluster.ts'
+import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import { freePortRun } from '../../helpers/system/free-ports.ts'
 import { recordingFolder } from '../../helpers/data/recorded-directories.ts'
 import { startServe } from '../../helpers/app/serve-process.ts'
@@ -263,7 +264,7 @@ async function expectWritable(data: string, brokers: number, oldOrders: number):
   const port = await freePortRun(brokers)
   // Recorded data is older than the default retention, which Kafka first applies 30 seconds after it starts.
   const folder = await exported(data, '--port', String(port), '--override', 'log.retention.ms=-1')
-  expect(Object.keys(servicesIn(folder))).toHaveLength(brokers)
+  expect(Object.keys(readComposeServices(folder))).toHaveLength(brokers)
   const log = await composeUp(folder)
   const client = plainClient(`127.0.0.1:${port}`)
   await command(client, `topics --create --topic orders --partitions 4 --replication-factor ${brokers} --if-not-exists`)

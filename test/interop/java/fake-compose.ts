@@ -4,7 +4,8 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
-import { type ComposeService, scratchFolder, servicesIn } from '../../helpers/clusters/exported-cluster.ts'
+import { type ComposeService, readComposeServices } from '../../helpers/clusters/exported-cluster.ts'
+import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { jarFolder } from '../../helpers/clients/kafka-jars.mjs'
 
@@ -14,7 +15,7 @@ import { jarFolder } from '../../helpers/clients/kafka-jars.mjs'
  */
 export async function composeUp(folder: string): Promise<() => string> {
   const network = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`
-  const services = Object.values(servicesIn(folder))
+  const services = Object.values(readComposeServices(folder))
     .filter(service => service.image.startsWith('apache/kafka:'))
     .map((service, index) => ({ service, address: `${network}.${index + 1}` }))
   const hosts = join(scratchFolder(), 'hosts')

@@ -2,12 +2,17 @@ import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { eventually } from '../../helpers/waiting/eventually.ts'
-import { endsOf, createUnannouncedProducer, openTransaction, writeUnannounced } from '../../helpers/clients/unannounced-writes.ts'
+import {
+  fetchEndOffsets,
+  createUnannouncedProducer,
+  openTransaction,
+  writeUnannounced,
+} from '../../helpers/clients/unannounced-writes.ts'
 
 export interface LeftHanging {
   readonly producerId: number
   readonly producerEpoch: number
-  ends(): ReturnType<typeof endsOf>
+  ends(): ReturnType<typeof fetchEndOffsets>
   close(): Promise<void>
 }
 
@@ -25,5 +30,5 @@ export async function leaveHanging(bootstrap: string, at: TopicPartition): Promi
   const committed = await openTransaction(client, at, 'committed', 'careful')
   await committed.commitTransaction()
   await committed.close()
-  return { ...producer, ends: () => endsOf(client, at), close: () => client.close() }
+  return { ...producer, ends: () => fetchEndOffsets(client, at), close: () => client.close() }
 }

@@ -21,8 +21,9 @@ import { freePortRun, freePorts } from '../../helpers/system/free-ports.ts'
 import { kcat } from '../../helpers/clients/kcat.ts'
 import { startKdc, useKerberosDefaults } from '../../helpers/clusters/kdc.ts'
 import { projectFolder } from '../../helpers/app/serve-process.ts'
-import { emptyWorkbench, failedStep, roundTrip, tlsFixture } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
-import { scratchFolder } from '../../helpers/clusters/tunnels/servers.ts'
+import { emptyWorkbench, failedStep, roundTrip } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { readTlsFixture } from '../../helpers/data/tls-fixtures.ts'
+import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 
 const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
@@ -40,7 +41,7 @@ async function startKerberizedKafka() {
   const brokerKeytab = kdc.addPrincipal('kafka/localhost')
   const login = `${loginModule} useKeyTab=true storeKey=true isInitiator=false keyTab="${brokerKeytab}" principal="kafka/localhost";`
   writeFileSync(join(folder, 'cluster-id'), Buffer.from('kerberos-cluster').toString('base64url'))
-  writeFileSync(join(folder, 'broker.pem'), tlsFixture('server-key') + tlsFixture('server-certificate'))
+  writeFileSync(join(folder, 'broker.pem'), readTlsFixture('server-key') + readTlsFixture('server-certificate'))
   vi.stubEnv('KAFKA_JVM_OPTS', `-XX:TieredStopAtLevel=1 -Djava.security.krb5.conf=${kdc.configFile}`)
   const overrides = [
     `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 100},SASL_PLAINTEXT://127.0.0.1:${clear},SASL_SSL://127.0.0.1:${tls}`,
@@ -65,7 +66,7 @@ const connectionTo = ({ addresses }: Setup, protocol: Protocol, kerberos: Partia
   security: {
     protocol,
     mechanism: 'GSSAPI' as const,
-    caPem: tlsFixture('root-certificate'),
+    caPem: readTlsFixture('root-certificate'),
     kerberos: { ...defaultKerberosSettings, ...kerberos },
   },
 })
@@ -177,7 +178,7 @@ function createKeyStores(folder: string): void {
     execFileSync('keytool', [...args, '-keystore', join(folder, store), '-storetype', 'JKS', '-storepass', 'store-secret'], {
       stdio: 'pipe',
     })
-  writeFileSync(join(folder, 'ca.pem'), tlsFixture('root-certificate'))
+  writeFileSync(join(folder, 'ca.pem'), readTlsFixture('root-certificate'))
   keytool('truststore.jks', '-importcert', '-noprompt', '-file', join(folder, 'ca.pem'))
   keytool('keystore.jks', '-genkeypair', '-keyalg', 'RSA', '-dname', 'CN=zoe', '-keypass', 'store-secret')
 }

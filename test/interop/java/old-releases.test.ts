@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../../helpers/clusters/apache-kafka.ts'
-import { missingBefore, runCommandTour, runMcpTour, withProxy } from '../../helpers/app/command-tour.ts'
+import { unsupportedStepsByRelease, runCommandTour, runMcpTour, withProxy } from '../../helpers/app/command-tour.ts'
 import { freePortRun, freePorts } from '../../helpers/system/free-ports.ts'
 import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../../helpers/app/serve-process.ts'
 import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
@@ -14,11 +14,15 @@ import { jarFolder } from '../../helpers/clients/kafka-jars.mjs'
 const unavailable = apacheKafkaMissing()
 if (unavailable !== undefined) process.stdout.write(`old-releases: ${unavailable}; no old release of Kafka is tested\n`)
 
-const missingIn2 = { ...missingBefore['3.9'], ...missingBefore['4.1'], 'newest timestamp': 'ListOffsets 7, 3.0' }
+const missingIn2 = {
+  ...unsupportedStepsByRelease['3.9'],
+  ...unsupportedStepsByRelease['4.1'],
+  'newest timestamp': 'ListOffsets 7, 3.0',
+}
 const missing = {
   '1.1.1': {
     ...missingIn2,
-    ...missingBefore['2.8'],
+    ...unsupportedStepsByRelease['2.8'],
     zstd: 'Produce 7, 2.1',
     'alter configs': 'IncrementalAlterConfigs, 2.3',
     'prefixed ACL': 'DescribeAcls 1, 2.0',
@@ -27,7 +31,7 @@ const missing = {
     'static member': 'JoinGroup 5, 2.3',
   },
   '2.8.2': missingIn2,
-  '3.9.1': missingBefore['4.1'],
+  '3.9.1': unsupportedStepsByRelease['4.1'],
 }
 type Release = keyof typeof missing
 

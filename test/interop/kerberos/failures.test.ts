@@ -6,7 +6,7 @@ import { defaultKerberosSettings, type KerberosSettings } from '../../../src-mai
 import { startKdc, useKerberosDefaults } from '../../helpers/clusters/kdc.ts'
 import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { emptyWorkbench, failedStep, hiddenCluster } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
-import { scratchFolder } from '../../helpers/clusters/tunnels/servers.ts'
+import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 
 /** Our brokers don't accept Kerberos, so this is as far as a login with a valid ticket gets. */
 const hasTicket = /^sasl: the broker does not take GSSAPI; it offers PLAIN/

@@ -4,7 +4,7 @@ import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { areShared, type GroupMember } from '../../helpers/clients/group-member.ts'
+import { isFullyAssigned, type GroupMember } from '../../helpers/clients/group-member.ts'
 import { missing, startWriter } from '../../helpers/checks/group-scenario.ts'
 import { type InProcessCluster, smallInternalTopics, startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import { until } from '../../helpers/clients/json-process.ts'
@@ -51,7 +51,7 @@ describe('the consumer protocol (KIP-848) through librdkafka', () => {
   const shared = (among: readonly GroupMember[], all: readonly string[]) =>
     until(
       `${all.join()} have one owner each`,
-      () => areShared(among, all),
+      () => isFullyAssigned(among, all),
       () => among.map(member => member.text).join('\n'),
     )
 
@@ -89,7 +89,7 @@ describe('the consumer protocol (KIP-848) through librdkafka', () => {
     )
     expect(usurper.errors[0]).toContain('instance ID is still used by another member')
     expect(usurper.owned ?? []).toEqual([])
-    expect(areShared([again, two], partitionsOf('static', 4))).toBe(true)
+    expect(isFullyAssigned([again, two], partitionsOf('static', 4))).toBe(true)
   })
 
   it('CG-06, CG-13: a group with a shorter session timeout of its own removes a crashed member', async () => {

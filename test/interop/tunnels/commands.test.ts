@@ -13,7 +13,8 @@ import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-cli
 import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { addScramUsers } from '../../helpers/checks/authentication/play.ts'
 import { hiddenCluster } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
-import { scratchFolder, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
+import { startSshd } from '../../helpers/clusters/tunnels/servers.ts'
+import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import { describeHost, useSshConfig } from '../../helpers/clusters/tunnels/ssh-config.ts'
 
 const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)

@@ -10,7 +10,8 @@ import { tunneledNetwork } from '../../../src-main/connections/tunnels/client-tu
 import { openTunnel } from '../../../src-main/connections/tunnels/open-tunnel.ts'
 import { openSshTunnel } from '../../../src-main/connections/tunnels/openssh-tunnel.ts'
 import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
-import { newKey, scratchFolder, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
+import { newKey, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
+import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import { describeHost, type Sshd, useSshConfig } from '../../helpers/clusters/tunnels/ssh-config.ts'
 
 const tunnel = { kind: 'openssh', destination: 'bastion' } as const

@@ -11,13 +11,8 @@ import { testConnection } from '../../../src-main/connections/test-connection.ts
 import { tunneledNetwork } from '../../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../../src-main/connections/tunnels/open-tunnel.ts'
 import { mockRegistry } from '../../helpers/fakes/mock-registry.ts'
-import {
-  emptyWorkbench,
-  failedStep,
-  hiddenCluster,
-  roundTrip,
-  tlsFixture,
-} from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/clusters/tunnels/hidden-cluster.ts'
+import { readTlsFixture } from '../../helpers/data/tls-fixtures.ts'
 import { newKey, startSshd } from '../../helpers/clusters/tunnels/servers.ts'
 
 type Sshd = Awaited<ReturnType<typeof startSshd>>
@@ -40,13 +35,16 @@ async function behindSsh(protocol: 'PLAINTEXT' | 'SSL' = 'PLAINTEXT', settings: 
 
 it('carries TLS brokers, workers, a new broker and the registry in one session, and reconnects automatically', async () => {
   const { cluster, sshd, input, workbench } = await behindSsh('SSL')
-  const registry = await mockRegistry([], undefined, { cert: tlsFixture('server-certificate'), key: tlsFixture('server-key') })
+  const registry = await mockRegistry([], undefined, {
+    cert: readTlsFixture('server-certificate'),
+    key: readTlsFixture('server-key'),
+  })
   onTestFinished(() => registry.close())
   const { id: connection } = await workbench.call('connections.add', {
     ...input(),
     name: 'far',
     readOnly: false,
-    security: { protocol: 'tls', caPem: tlsFixture('root-certificate') },
+    security: { protocol: 'tls', caPem: readTlsFixture('root-certificate') },
     registry: { url: `https://registry.kafka.example:${new URL(registry.url).port}` },
   })
   expect(await roundTrip(workbench, connection, 'first')).toEqual(['for first'])

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Canceller } from '../../../broker-core/client/canceller.ts'
 import { brokerOpener } from '../../../broker-core/client/connections/broker-opener.ts'
 import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
-import { answering, env, server } from '../../helpers/system/loopback.ts'
+import { createFakeDispatch, env, server } from '../../helpers/system/loopback.ts'
 
 /** Closes the connection for newer versions of ApiVersions, as Azure Event Hubs does. */
 async function oldBroker(versionMax: () => number) {
@@ -12,10 +12,10 @@ async function oldBroker(versionMax: () => number) {
       const version = frame[3] ?? 0
       versions.push(version)
       if (version > versionMax()) throw new Error('hangs up')
-      return answering(() => ({ ...apiVersions.response.zero, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 3 }] }))(
-        frame,
-        connection,
-      )
+      return createFakeDispatch(() => ({
+        ...apiVersions.response.zero,
+        apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 3 }],
+      }))(frame, connection)
     },
   })
   return { endpoint: { host: '127.0.0.1', port }, versions }

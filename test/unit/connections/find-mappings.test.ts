@@ -7,7 +7,7 @@ import { describeConfigs } from '../../../broker-core/kafka/protocol/messages/32
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { findMappings } from '../../../src-main/connections/find-mappings.ts'
 import { steadyEnv } from '../../helpers/waiting/steady-env.ts'
-import { answering, server } from '../../helpers/system/loopback.ts'
+import { createFakeDispatch, server } from '../../helpers/system/loopback.ts'
 
 interface Played {
   readonly clusterId: string
@@ -23,7 +23,7 @@ async function broker({ clusterId, nodeId, isNew, needsPassword }: Played) {
   const apiKeys = Object.entries(versions).map(([key, maxVersion]) => ({ apiKey: Number(key), minVersion: 0, maxVersion }))
   const { port } = await server({
     dispatch: (frame, connection) =>
-      answering(({ api, body }) => {
+      createFakeDispatch(({ api, body }) => {
         const asked = body as { clusterId?: string | null; nodeId?: number; resources?: { resourceName: string }[] }
         const isOther = Boolean(asked.clusterId) && (asked.clusterId !== clusterId || asked.nodeId !== nodeId)
         if (api === apiVersions)

@@ -9,7 +9,7 @@ import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { testConnection } from '../../../src-main/connections/test-connection.ts'
 import type { ClientSecurity } from '../../../src-main/connections/authentication/credentials.ts'
-import { answering, server } from '../../helpers/system/loopback.ts'
+import { createFakeDispatch, server } from '../../helpers/system/loopback.ts'
 import { bulk } from '../../helpers/project/bulk.ts'
 
 const pem = (name: string) => readFileSync(new URL(`../../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')
@@ -25,7 +25,7 @@ async function broker(mechanisms: readonly string[], advertised?: number): Promi
   const welcome = new Set<unknown>()
   const { port: found } = await server({
     dispatch: (frame, connection) =>
-      answering(({ api, body }) => {
+      createFakeDispatch(({ api, body }) => {
         if (api === apiVersions) return { ...apiVersions.response.zero, apiKeys }
         if (api === saslHandshake) {
           const isOffered = mechanisms.includes((body as { mechanism: string }).mechanism)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { inputSchema } from '../../helpers/releases/interfaces.ts'
-import { narrowings } from '../../helpers/releases/narrowings.ts'
+import { narrowings } from '../../helpers/releases/narrowed-inputs.ts'
 
 const text = z.string()
 const kinds = (limit: number) =>

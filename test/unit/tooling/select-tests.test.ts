@@ -106,12 +106,15 @@ it.each<[string, string[], string[]]>([
   ['features/topics/menu.tsx', [toSpec('topics')], []],
   ['features/requests/page.tsx', [toSpec('wire')], []],
   ['charts/flow.tsx', [toSpec('wire')], []],
-  ['app/shell.tsx', [], []],
+  ['features/requests/tab.tsx', [form, toSpec('wire')], []],
+  ['app/shell.tsx', [toSpec('frame')], []],
 ])('in the UI, a change to %s selects %j and defers %j', (path, selected, deferred) => {
-  const uiTests = [form, toSpec('topics'), toSpec('wire')]
+  const uiTests = [form, toSpec('topics'), toSpec('wire'), toSpec('frame')]
   const files: Record<string, string> = {
-    [form]: "import '../../src-renderer/features/topics/list.tsx'",
+    [form]: "import '../../src-renderer/features/topics/list.tsx'\nimport '../../src-renderer/app/tabs.tsx'",
     [toSpec('wire')]: '// Covers: src-renderer/features/requests/',
+    [toSpec('frame')]: '// Covers: src-renderer/app/',
+    'src-renderer/app/tabs.tsx': "import '../features/requests/tab.tsx'",
     'src-renderer/app/shell.tsx': "import '../features/topics/menu.tsx'\nimport '../features/requests/page.tsx'",
     'src-renderer/features/requests/page.tsx': "import '../../charts/flow.tsx'",
   }

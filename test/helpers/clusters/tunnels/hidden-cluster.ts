@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
@@ -9,9 +9,7 @@ import { caughtUp } from '../../waiting/caught-up.ts'
 import { freePorts } from '../../system/free-ports.ts'
 import { steadyEnv } from '../../waiting/steady-env.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../../app/workbench-in-process.ts'
-
-export const tlsFixture = (name: string): string =>
-  readFileSync(new URL(`../../../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')
+import { readTlsFixture } from '../../data/tls-fixtures.ts'
 
 interface HiddenOptions {
   readonly brokers?: number
@@ -25,8 +23,8 @@ interface HiddenOptions {
 
 const security = {
   'ssl.keystore.type': 'PEM',
-  'ssl.keystore.key': tlsFixture('server-key'),
-  'ssl.keystore.certificate.chain': tlsFixture('server-certificate'),
+  'ssl.keystore.key': readTlsFixture('server-key'),
+  'ssl.keystore.certificate.chain': readTlsFixture('server-certificate'),
   'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
   'listener.name.outside.scram-sha-256.sasl.jaas.config': 'org.apache.kafka.common.security.scram.ScramLoginModule required;',
   'listener.name.outside.plain.sasl.jaas.config':

@@ -1,17 +1,12 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
-import { tmpdir, userInfo } from 'node:os'
+import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { freePorts } from '../../system/free-ports.ts'
-
-export function scratchFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  return folder
-}
+import { scratchFolder } from '../../system/scratch-folder.ts'
 
 const accepts = (port: number) =>
   new Promise<boolean>(resolve => {

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import { isAlive, newKey, scratchFolder, type startSshd } from './servers.ts'
+import { isAlive, newKey, type startSshd } from './servers.ts'
+import { scratchFolder } from '../../system/scratch-folder.ts'
 
 export type Sshd = Awaited<ReturnType<typeof startSshd>>
 const realSsh = execFileSync('sh', ['-c', 'command -v ssh'], { encoding: 'utf8' }).trim()

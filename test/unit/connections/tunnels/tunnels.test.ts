@@ -13,7 +13,7 @@ import { findForwardingError } from '../../../../src-main/connections/tunnels/ku
 import { findKubernetesTarget } from '../../../../src-main/connections/tunnels/kubernetes-target.ts'
 import { dialRelay, openRelay } from '../../../../src-main/connections/tunnels/relay.ts'
 import { rejectedLogin, restartingTunnel, TunnelError } from '../../../../src-main/connections/tunnels/tunnel.ts'
-import { scratchFolder } from '../../../helpers/clusters/tunnels/servers.ts'
+import { scratchFolder } from '../../../helpers/system/scratch-folder.ts'
 
 const anywhere = { host: 'kafka', port: 9092 }
 

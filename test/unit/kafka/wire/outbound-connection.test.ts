@@ -7,7 +7,7 @@ import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-he
 import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { encodeResponse } from '../../../../broker-core/kafka/protocol/frames.ts'
 import { openConnection, type ConnectionOptions } from '../../../../broker-core/kafka/wire/outbound-connection.ts'
-import { answering, env, server } from '../../../helpers/system/loopback.ts'
+import { createFakeDispatch, env, server } from '../../../helpers/system/loopback.ts'
 
 const served = {
   ...apiVersions.response.zero,
@@ -23,9 +23,9 @@ const beat = { ...heartbeat.request.zero, groupId: 'g', memberId: 'm' }
 const open = (port: number, options: Partial<ConnectionOptions> = {}) =>
   openConnection({ host: '127.0.0.1', port }, { clientId: 'test', requestTimeoutMs: 2000, ...options }, env)
 const correlationIdIn = (frame: Uint8Array): number => new DataView(frame.buffer, frame.byteOffset).getInt32(4)
-type Answers = Parameters<typeof answering>[0]
+type Answers = Parameters<typeof createFakeDispatch>[0]
 const brokerWith = (answers: Answers) =>
-  server({ dispatch: answering(request => (request.api === apiVersions ? served : answers(request))), inFlightMax: 64 })
+  server({ dispatch: createFakeDispatch(request => (request.api === apiVersions ? served : answers(request))), inFlightMax: 64 })
 
 describe('outbound connection', () => {
   it('responses reach their calls, in versions that both sides know', async () => {
@@ -56,7 +56,7 @@ describe('outbound connection', () => {
       dispatch(frame, connection) {
         const version = frame[3] ?? 0
         versions.push(version)
-        if (version <= 2) return answering(() => served)(frame, connection)
+        if (version <= 2) return createFakeDispatch(() => served)(frame, connection)
         return encodeResponse(apiVersions, 0, correlationIdIn(frame), refusal)
       },
     })
@@ -113,7 +113,7 @@ describe('outbound connection', () => {
     ]
     for (const reply of replies) {
       const { port } = await server({
-        dispatch: (frame, connection) => (frame[1] === 18 ? answering(() => served)(frame, connection) : [reply]),
+        dispatch: (frame, connection) => (frame[1] === 18 ? createFakeDispatch(() => served)(frame, connection) : [reply]),
       })
       const connection = await open(port)
       await expect(connection.call(heartbeat, 4, beat)).rejects.toMatchObject({ name: 'ConnectionLost' })

@@ -5,7 +5,7 @@ import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-
 import { saslAuthenticate } from '../../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { openConnection } from '../../../../broker-core/kafka/wire/outbound-connection.ts'
 import type { SaslCredentials } from '../../../../broker-core/kafka/wire/sasl-client.ts'
-import { answering, env, server } from '../../../helpers/system/loopback.ts'
+import { createFakeDispatch, env, server } from '../../../helpers/system/loopback.ts'
 
 const lifetimeMs = 1_000_000
 const apiKeys = [12, 17, 18, 36].map(apiKey => ({ apiKey, minVersion: 0, maxVersion: 4 }))
@@ -18,7 +18,7 @@ async function sessionServer(credentials: SaslCredentials) {
   let answerBeats: () => void = () => {}
   const isAnswered = new Promise<void>(resolve => (answerBeats = resolve))
   const { port } = await server({
-    dispatch: answering(async ({ api, body }) => {
+    dispatch: createFakeDispatch(async ({ api, body }) => {
       seen.push(api.name)
       if (api === apiVersions) return { ...apiVersions.response.zero, apiKeys }
       if (api === saslHandshake) return { errorCode: 0, mechanisms: [credentials.mechanism] }

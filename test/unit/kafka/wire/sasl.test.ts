@@ -5,14 +5,14 @@ import { saslAuthenticate } from '../../../../broker-core/kafka/protocol/message
 import { saslHandshake } from '../../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
 import { openConnection } from '../../../../broker-core/kafka/wire/outbound-connection.ts'
 import type { SaslCredentials } from '../../../../broker-core/kafka/wire/sasl-client.ts'
-import { answering, env, server } from '../../../helpers/system/loopback.ts'
+import { createFakeDispatch, env, server } from '../../../helpers/system/loopback.ts'
 
 const apiKeys = [17, 18, 36].map(apiKey => ({ apiKey, minVersion: 0, maxVersion: 4 }))
 
 /** A server that takes PLAIN for one user. */
 const plainServer = () =>
   server({
-    dispatch: answering(({ api, body }) => {
+    dispatch: createFakeDispatch(({ api, body }) => {
       if (api === apiVersions) return { ...apiVersions.response.zero, apiKeys }
       if (api === saslHandshake) {
         const isKnown = (body as { mechanism: string }).mechanism === 'PLAIN'

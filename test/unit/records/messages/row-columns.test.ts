@@ -5,7 +5,7 @@ import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { rowColumns } from '../../../../src-main/records/messages/row-columns.ts'
 import { findExactValues, buildPathTree } from '../../../../src-main/formats/json/json-path.ts'
-import { valuesAt } from '../../../helpers/checks/naive-paths.ts'
+import { valuesAt } from '../../../helpers/checks/field-path-model.ts'
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })

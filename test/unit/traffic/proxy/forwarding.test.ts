@@ -18,13 +18,13 @@ import { closeTimeoutMs } from '../../../../broker-core/traffic/proxy/broker-lin
 import { evictAfterMs } from '../../../../broker-core/traffic/proxy/frame-budget.ts'
 import { validateProxyFault } from '../../../../broker-core/traffic/faults/validate-fault.ts'
 import { batchOf } from '../../../helpers/clients/broker-requests.ts'
-import { namedById, rawClient, requestBytes, startScriptedProxy } from '../../../helpers/clusters/scripted-proxy.ts'
+import { topicWithId, rawClient, requestBytes, startScriptedProxy } from '../../../helpers/clusters/scripted-proxy.ts'
 import { steadyEnv } from '../../../helpers/waiting/steady-env.ts'
 
 function written(acks: number, value = 'x') {
   const batch = batchOf([value])
   const partitionData = [{ index: 0, records: { chunks: [batch], sizeBytes: batch.length } }]
-  return { acks, topicData: [{ name: 'orders', topicId: namedById.topicId, partitionData }] }
+  return { acks, topicData: [{ name: 'orders', topicId: topicWithId.topicId, partitionData }] }
 }
 const active = (fault: Fault, id = 1) => ({ id, fault, cells: new Int32Array(2) })
 
@@ -227,7 +227,7 @@ describe('faults', () => {
 
   it('looks up the name of a topic that it has seen only by its id', async () => {
     const { broker, client, proxy } = await startScriptedProxy()
-    proxy.setFaults([active({ api: 'Produce', topic: namedById.name, error: 'NOT_ENOUGH_REPLICAS' })])
+    proxy.setFaults([active({ api: 'Produce', topic: topicWithId.name, error: 'NOT_ENOUGH_REPLICAS' })])
     broker.script = ({ answer }) => answer(produce, {})
     await expect
       .poll(async () => (await client.call(produce, 13, written(-1))).responses[0]?.partitionResponses[0]?.errorCode)
