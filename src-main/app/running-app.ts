@@ -244,6 +244,9 @@ const openControlServer = (
     httpApi,
     isPersistent: !host.shape.isTemporary,
     version,
+    get isStopped() {
+      return ['stopped', 'failed'].includes(host.view.value.state)
+    },
     get clusterId() {
       return host.shape.clusterId
     },

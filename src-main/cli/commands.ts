@@ -2,7 +2,7 @@
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 import { olderTutorialsHint } from '../../broker-core/kafka/model/zookeeper.ts'
 import { ownCommands } from '../setup/flags.mjs'
-import { dataOption } from './connection/default-cluster.ts'
+import { dataOption } from './connection/cluster-options.ts'
 import { defineCommand, type Command, sharedOptions } from './shell/command.ts'
 import { CommandFailure } from './shell/failure.ts'
 import type { Options } from './shell/options.ts'

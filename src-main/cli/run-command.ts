@@ -3,10 +3,10 @@
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import type { ClusterPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import type { Command, CommandContext } from './shell/command.ts'
-import { commandLoaders, commandNames, findsRunningApp, listOptions, suggestCommand } from './commands.ts'
+import { commandLoaders, commandNames, listOptions, suggestCommand } from './commands.ts'
 import { type CommandTunnels, commandTunnels } from './connection/command-tunnels.ts'
 import { type ConnectionChoice, connect } from './connection/connect.ts'
-import { applyDataOption, hasAddress } from './connection/default-cluster.ts'
+import { applyDataOption } from './connection/cluster-options.ts'
 import { deferScramUser, renewOldOptions } from './kafka/in-image.ts'
 import { UsageFailure } from './shell/failure.ts'
 import type { CommandIo } from './shell/io.ts'
@@ -93,17 +93,10 @@ async function runLoadedCommand(
   const io = applyDataOption(processIo, optionValues, command)
   // The guards reject writes that a saved connection does not allow.
   const guards = createCommandGuards(io)
-  // Without an address, Brokerbench's own commands use the cluster of the running app.
-  const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(optionValues)
   // Kafka's tools carry on after a restore, as the originals would, and so does a server.
   const carriesOn = commandNames.kafka.includes(name) || command.isServer === true
   const openClient: CommandGuards['watchTarget'] = carriesOn ? (guard, open) => open(guard) : guards.watchTarget
-  const context = createContext(
-    name,
-    { ...parsed, words, io, usesLocalCluster, loadWriteGuard: guards.load },
-    resources,
-    openClient,
-  )
+  const context = createContext(name, { ...parsed, words, io, loadWriteGuard: guards.load }, resources, openClient)
   const exitStatus = command.run(context)
   // A server keeps running after a rejected write.
   if (command.isServer === true) return (await exitStatus) ?? 0
@@ -119,7 +112,7 @@ function createContext(
   resources: OpenResources,
   openClient: CommandGuards['watchTarget'],
 ): CommandContext<Options> {
-  const { given: optionValues, io, usesLocalCluster } = baseContext
+  const { given: optionValues, io } = baseContext
   const tunnels = commandTunnels(io)
   resources.tunnels = tunnels
   // Remembers the cluster id at each address, so that all clients of the command stay on the same cluster.
@@ -129,18 +122,11 @@ function createContext(
     // Opens the tunnel of a connection that was saved in the app.
     route: (connectionName = optionValues.connection) => tunnels.of(connectionName),
     async connect(overrides = {}) {
-      // A second cluster, such as the target of a copy, never falls back to the local one.
-      const isSecondCluster = 'bootstrap' in overrides || 'saved' in overrides || 'configFile' in overrides
-      const connectsToLocalCluster = usesLocalCluster && !isSecondCluster
-      if (connectsToLocalCluster) {
-        const { requireLocalCluster } = await import('./connection/running-cluster.ts')
-        await requireLocalCluster(io)
-      }
       const choice: ConnectionChoice = {
         bootstrap: optionValues['bootstrap-server'],
         configFile: optionValues['command-config'],
         // The name of a connection that was saved in the app.
-        saved: connectsToLocalCluster ? 'local' : optionValues.connection,
+        saved: optionValues.connection,
         clientId: `brokerbench-${commandName}`,
         // By default, the client does not load the metadata of any topic when it connects.
         topics: [],

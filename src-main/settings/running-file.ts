@@ -15,6 +15,8 @@ export const runningFile = z.object({
   brokerPorts: z.array(z.number()),
   /** Whether it is a local cluster that keeps its data. Missing in older releases. */
   isPersistent: z.boolean().optional(),
+  /** True while the brokers are stopped, so that another program may have their ports. Missing in older releases. */
+  isStopped: z.boolean().optional(),
   /** The HTTP endpoint through which tests in other languages inject faults. Missing in older releases. */
   faultsUrl: z.string().optional(),
   /** The local schema registry, if one is running. Missing in older releases. */

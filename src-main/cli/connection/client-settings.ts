@@ -3,11 +3,14 @@
 // The properties are parsed into a `config`. Its type is `PastedConnection`, as for client settings that are pasted into the app.
 import { join } from 'node:path'
 import { type ClientOptions, parseBootstrap } from '../../../broker-core/client/client-options.ts'
-import type { ConnectionSecurity } from '../../contract/views/app.ts'
+import type { ConnectionSecurity, GlueSettings } from '../../contract/views/app.ts'
 import type { PastedConnection } from '../../contract/views/pasted.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
 import { type ConnectionProfile, parseSavedProfiles } from '../../settings/settings-files.ts'
-import { clientSecurity, noSecrets } from '../../connections/connection-secrets.ts'
+import { MissingSecretError } from '../../connections/authentication/saved-sasl.ts'
+import { glueSettings } from '../../contract/calls/registry.ts'
+import { MissingSecretFailure } from './secrets-advice.ts'
+import { clientSecurity, type ConnectionSecrets, noSecrets } from '../../connections/connection-secrets.ts'
 import { type ClientSecurity, securityOptions } from '../../connections/authentication/credentials.ts'
 import { oncePer } from '../../base/once.ts'
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
@@ -65,7 +68,22 @@ export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Pr
   if (localSasl !== undefined) return { bootstrap, security: { sasl: localSasl } }
   // Passwords and other secrets come only from the JAAS file and the properties, and never from the saved connection.
   const secrets = { ...noSecrets, ...withoutUndefined(jaasLogin?.secrets), ...withoutUndefined(config?.secrets) }
-  return { bootstrap, security: await withAwsProperties(clientSecurity(security, secrets), io, warn) }
+  return { bootstrap, security: await withAwsProperties(combineSecurity(security, secrets, saved), io, warn) }
+}
+
+/** The app's advice for a missing secret, to enter it in the connection's settings, would not help a command. */
+function combineSecurity(
+  security: ConnectionSecurity,
+  secrets: ConnectionSecrets,
+  saved: SavedConnection | undefined,
+): ClientSecurity {
+  try {
+    return clientSecurity(security, secrets)
+  } catch (error) {
+    if (!(error instanceof MissingSecretError)) throw error
+    if (saved !== undefined) throw new MissingSecretFailure(`the connection ${saved.name} needs ${error.secret}`)
+    throw new CommandFailure(`the connection needs ${error.secret}: add the login to its properties`)
+  }
 }
 
 /** The app's password for the local cluster must not go to another address, or replace a login that the user chose. */
@@ -113,17 +131,19 @@ const withoutUndefined = <T extends object>(given: T | undefined): WithoutUndefi
 
 /** Reads the properties file, followed by the single properties. Undefined if there are no settings. */
 export async function readCommandConfig(
-  { configFile, properties }: Pick<ConnectionChoice, 'configFile' | 'properties'>,
+  { configFile, properties, saved }: Pick<ConnectionChoice, 'configFile' | 'properties' | 'saved'>,
   io: CommandIo,
 ): Promise<PastedConnection | undefined> {
+  if (configFile === undefined && Object.keys(properties).length === 0) return undefined
   const origin = configFile ?? 'the properties'
-  return await parseClientProperties({ configFile, properties, origin }, io, warning => warnOnce(warning, io))
+  const hasSaslProtocol = saved !== undefined && savedConnection(saved, io).security?.protocol.startsWith('sasl') === true
+  return await parseClientProperties({ configFile, properties, origin, hasSaslProtocol }, io, warning => warnOnce(warning, io))
 }
 
-/** The app's own credentials. Undefined unless the local cluster requires authentication. */
-export async function localLogin(io: CommandIo) {
+/** The app's own credentials. Undefined unless the cluster in that data directory requires authentication. */
+export async function localLogin(io: CommandIo, folder = clusterFolder(io)) {
   const { securityFile, securityFileOf } = await import('../../local-cluster/security/cluster-security.ts')
-  const [security] = readItemsFromFile(securityFileOf(clusterFolder(io)), io, text => [securityFile.parse(JSON.parse(text))])
+  const [security] = readItemsFromFile(securityFileOf(folder), io, text => [securityFile.parse(JSON.parse(text))])
   return localSaslCredentials(security)
 }
 
@@ -135,7 +155,10 @@ export function warnOnce(warning: string, io: CommandIo): void {
   getWarnings(io).add(warning)
 }
 
-type SavedConnection = Pick<ConnectionProfile, 'id' | 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route' | 'registry'> & {
+export type SavedConnection = Pick<
+  ConnectionProfile,
+  'id' | 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route' | 'registry'
+> & {
   readonly isLocal?: true
 }
 
@@ -163,6 +186,19 @@ export function savedConnection(name: string, io: CommandIo): SavedConnection {
     `no saved connection ${JSON.stringify(name)}: ${closestName === undefined ? known : `did you mean ${closestName}?`}`,
   )
 }
+
+/** Like `savedConnection`, but undefined without a name, and for the local cluster even if that has never been started. */
+export function findSavedConnection(name: string | undefined, io: CommandIo): SavedConnection | undefined {
+  if (name === undefined) return undefined
+  const found = name === 'local' ? undefinedOnError(() => savedConnection(name, io)) : savedConnection(name, io)
+  return found?.isLocal === true ? undefined : found
+}
+
+export const readSavedGlue = ({ id }: SavedConnection, io: CommandIo): GlueSettings | undefined =>
+  readItemsFromFile(join(defaultFolder(io), 'aws-glue.json'), io, text => {
+    const { connections } = JSON.parse(text) as { readonly connections: Readonly<Record<string, unknown>> }
+    return [glueSettings.parse(connections[id])]
+  })[0]
 
 /** Undefined if there is no local cluster. A reset changes the id. */
 const readLocalClusterId = (io: CommandIo): string | undefined =>

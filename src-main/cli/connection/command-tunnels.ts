@@ -1,6 +1,7 @@
 import type { ClientTunnel } from '../../connections/tunnels/client-tunnel.ts'
 import type { OpenTunnel } from '../../connections/tunnels/open-tunnel.ts'
 import type { CommandIo } from '../shell/io.ts'
+import { tunnelSecretVariables } from './resolve-cluster.ts'
 
 /**
  * A connection that is saved in the app may reach its brokers through a tunnel, such as SSH or SOCKS. A CLI command opens each tunnel
@@ -36,13 +37,7 @@ async function openSavedTunnel(name: string, io: CommandIo): Promise<OpenTunnel 
   const { route: tunnel, bootstrap } = (await import('./client-settings.ts')).savedConnection(name, io)
   if (!tunnel) return undefined
   const { openTunnel } = await import('../../connections/tunnels/open-tunnel.ts')
-  const readSecret = (variable: string) => io.environment(`BROKERBENCH_${variable}`) || null
-  const secrets = {
-    sshPassword: readSecret('SSH_PASSWORD'),
-    sshPassphrase: readSecret('SSH_PASSPHRASE'),
-    jumpPassword: readSecret('JUMP_PASSWORD'),
-    jumpPassphrase: readSecret('JUMP_PASSPHRASE'),
-    socksPassword: readSecret('SOCKS_PASSWORD'),
-  }
+  const entries = Object.entries(tunnelSecretVariables).map(([secret, variable]) => [secret, io.environment(variable) || null])
+  const secrets = Object.fromEntries(entries) as Record<keyof typeof tunnelSecretVariables, string | null>
   return openTunnel(tunnel, secrets, { bootstrap })
 }

@@ -16,7 +16,7 @@ import { type ControlResponse, directoryCheckVersion } from '../../api/control/c
 export interface ControlCallOptions<Item = never> {
   /** Cancels the operation. With a signal, there is no timeout. */
   readonly signal?: AbortSignal
-  readonly timeoutMs?: number
+  readonly timeoutMs?: number | undefined
   readonly onItem?: (item: Item) => void
 }
 
@@ -51,8 +51,8 @@ interface Endpoint {
 }
 
 /** Resolves with true if the server responds. The message has the format of protocol version 1, which every server understands. */
-export const pingControlSocket = (folder: string, file: RunningFile): Promise<unknown> =>
-  sendControlMessage({ folder, file, advice: startClusterAdvice }, { question: { name: 'ping' } })
+export const pingControlSocket = (folder: string, file: RunningFile, timeoutMs?: number): Promise<unknown> =>
+  sendControlMessage({ folder, file, advice: startClusterAdvice }, { question: { name: 'ping' } }, { timeoutMs })
 
 /** Sends one message, passes the items of a stream to `onItem`, and returns the final result. */
 export async function sendControlMessage(

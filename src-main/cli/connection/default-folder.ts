@@ -50,6 +50,3 @@ function declaresCluster(file: string): boolean {
   const isIndentedOrJson = !/^["']?format["']? *:/m.test(text)
   return hasKeyAfter('^') || (isIndentedOrJson && /\bformat["']? *: *([5-9]|\d\d)/.test(text) && hasKeyAfter('[ {,]'))
 }
-
-/** A command that writes to a cluster that the user did not name must say which one it is. */
-export const describeLocalTarget = (io: CommandIo): string => `Note: The target is the local cluster in ${clusterFolder(io)}.`

@@ -9,12 +9,11 @@ import { openedConnection } from '../../connections/connections.ts'
 import type { Transport } from '../../contract/calls/common.ts'
 import { lockTemporaryData, removeOrphanedData, temporaryData } from '../../local-cluster/data/temporary-data.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
-import { readSchemaFolderSetting } from '../own/records/browse-view.ts'
-import { findGlueAddress, listDecoderFiles } from '../own/records/command-decoding.ts'
-import { plainSettingsOf, savedConnection, savedPin } from './client-settings.ts'
-import { findBrowseRegistry, findSourceRegistry } from './command-registry.ts'
+import { findSchemaFolder, listDecoderFiles } from '../own/records/command-decoding.ts'
+import { savedPin } from './client-settings.ts'
+import type { CommandCluster } from './command-cluster.ts'
 import { defaultFolder } from './default-folder.ts'
-import type { WorkbenchContext } from './command-workbench.ts'
+import { findGlue, findRegistry, readSecurity } from './open-cluster.ts'
 
 export interface OwnWorkbench {
   readonly connection: string
@@ -24,11 +23,10 @@ export interface OwnWorkbench {
 }
 
 /** `client` has connected with the command's options, so they are known to work. */
-export async function openOwnWorkbench(context: WorkbenchContext, client: KafkaClient): Promise<OwnWorkbench> {
-  const { io } = context
-  const savedName = context.usesLocalCluster ? 'local' : context.given.connection
-  const command = await resolveConnection(context, savedName, client)
-  const guard = await context.loadWriteGuard(savedName)
+export async function openOwnWorkbench(cluster: CommandCluster, client: KafkaClient): Promise<OwnWorkbench> {
+  const { io, loadWriteGuard } = cluster.context
+  const command = await describeConnection(cluster, client)
+  const guard = await loadWriteGuard(cluster.saved?.name)
   const directory = temporaryData()
   const lock = lockTemporaryData(directory)
   void removeOrphanedData()
@@ -70,28 +68,25 @@ export async function openOwnWorkbench(context: WorkbenchContext, client: KafkaC
 /** The workbench adds its own guard, and sends the address to its worker processes. */
 const withoutGuard = ({ writeGuard: _guard, ...address }: HttpAddress): HttpAddress => address
 
-async function resolveConnection(
-  context: WorkbenchContext,
-  savedName: string | undefined,
-  client: KafkaClient,
-): Promise<CommandConnection> {
+async function describeConnection(cluster: CommandCluster, client: KafkaClient): Promise<CommandConnection> {
+  const { saved, context } = cluster
   const { given, io } = context
-  const saved = savedName === undefined ? undefined : savedConnection(savedName, io)
-  const choice = { bootstrap: given['bootstrap-server'], configFile: given['command-config'], saved: savedName, properties: {} }
-  const { bootstrap = '', security } = await plainSettingsOf(choice, io)
-  const pin = savedName === undefined ? undefined : savedPin(savedName, bootstrap, io)
-  const registry = await (saved?.isLocal === true ? findBrowseRegistry(context) : findSourceRegistry(context))
+  const resolved = await cluster.resolve()
+  const { connection, settingsFolders } = resolved
+  const bootstrap = client.settings.bootstrap.map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
+  const pin = connection === undefined ? undefined : savedPin(connection, bootstrap.join(), io)
+  const registry = await findRegistry(cluster, resolved)
   return {
-    id: saved === undefined || saved.isLocal === true ? openedConnection : saved.id,
-    name: saved?.name ?? bootstrap,
-    bootstrap: client.settings.bootstrap.map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`),
-    security,
+    id: saved?.id ?? openedConnection,
+    name: connection ?? bootstrap.join(),
+    bootstrap,
+    security: await readSecurity(cluster),
     tunnel: await context.route(),
     pin: pin && { ...pin, movesClients: true },
     registry: registry && withoutGuard(registry),
-    glue: findGlueAddress(given) ?? null,
-    listDecoders: () => listDecoderFiles(given.decoder ?? [], io),
-    schemaFolder: readSchemaFolderSetting(io) ?? null,
+    glue: (await findGlue(cluster)) ?? null,
+    listDecoders: () => listDecoderFiles(given.decoder ?? [], settingsFolders, io),
+    schemaFolder: findSchemaFolder(settingsFolders, io) ?? null,
     auditDirectory: defaultFolder(io),
   }
 }

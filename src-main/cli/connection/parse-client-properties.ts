@@ -17,11 +17,13 @@ interface PropertiesSource {
   readonly properties: ConnectionChoice['properties']
   /** Names the source in errors and warnings. */
   readonly origin: string
+  /** A saved connection has chosen a SASL protocol, so a login alone is enough. */
+  readonly hasSaslProtocol?: boolean
 }
 
 /** Returns undefined if there are no properties. Throws a CommandFailure if one is invalid. */
 export async function parseClientProperties(
-  { configFile, properties, origin }: PropertiesSource,
+  { configFile, properties, origin, hasSaslProtocol = false }: PropertiesSource,
   io: CommandIo,
   warn: (warning: string) => void,
 ): Promise<PastedConnection | undefined> {
@@ -29,8 +31,7 @@ export async function parseClientProperties(
   const text = [fileText, ...toPropertyLines(properties)].join('\n')
   if (text.trim() === '') return undefined
   const chosenCluster = undefined
-  const isCommandConfig = true
-  const parsed = await readConnection(`${text}\n`, async path => readReferencedFile(path, io), chosenCluster, isCommandConfig)
+  const parsed = await readConnection(`${text}\n`, async path => readReferencedFile(path, io), chosenCluster, { hasSaslProtocol })
   const [problem] = parsed.problems
   if (problem !== undefined) throw new CommandFailure(`${origin}: ${problem}`)
   // Kafka's tools accept a file without any Kafka settings, so this is only a warning. `taken` are the properties that were used.

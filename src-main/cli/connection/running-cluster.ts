@@ -1,23 +1,8 @@
 // Lets a CLI command call the app or `brokerbench serve` while it is running in another process. That process listens on a *control
 // socket*, and writes the socket's port into the file `running.json` in its data directory.
-import { resolve } from 'node:path'
-import type { RunningFile } from '../../settings/running-file.ts'
-import type { CommandContext } from '../shell/command.ts'
 import { CommandFailure } from '../shell/failure.ts'
-import type { CommandIo } from '../shell/io.ts'
-import type { Options } from '../shell/options.ts'
-import { hasAddress } from './default-cluster.ts'
-import {
-  type ControlCallOptions,
-  NotRunningFailure,
-  notRunningFailure,
-  pingControlSocket,
-  readRunningFile,
-  sendControlMessage,
-  startClusterAdvice,
-} from './control-client.ts'
-import { findFolderByAddress, type FolderLookupOptions } from './find-cluster-folder.ts'
-import { clusterFolder } from './default-folder.ts'
+import { type ControlCallOptions, readRunningFile, sendControlMessage, startClusterAdvice } from './control-client.ts'
+import type { AppConnection } from './resolve-cluster.ts'
 import type { CallName, InputOf, ItemOf, OutputOf, StreamName } from '../../contract/contract.ts'
 import { type ControlRequest, fromLegacyAnswer, toLegacyQuestion } from '../../api/control/control-protocol.ts'
 
@@ -31,43 +16,13 @@ export interface RunningCluster {
   readonly faultsUrl: string
 }
 
-type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
+/** `connection` is the id under which the app knows the command's cluster. */
+export type AppCalls = RunningCluster & { readonly connection: string }
 
-/**
- * Finds the cluster that the command's options name, or else the one in the default data directory. Rejects with a CommandFailure unless
- * the cluster belongs to this user and is running on this computer.
- */
-export async function runningCluster(context: Context, options: FolderLookupOptions = {}): Promise<RunningCluster> {
-  const folder = findNamedFolder(context) ?? (await findFolderByAddress(context, options))
-  return clusterRunningIn(folder, startClusterAdvice)
-}
-
-/** Returns the default data directory or that of `--data`. Undefined if the command names its cluster by an address. */
-export function findNamedFolder({ given, io }: Context): string | undefined {
-  const namesLocalConnection = given.connection === 'local' && given['bootstrap-server'] === undefined
-  return !hasAddress(given) || namesLocalConnection ? resolve(clusterFolder(io)) : undefined
-}
-
-/** Returns the command's data directory if no cluster responds there. Only its lock can prove that none is using it. */
-export async function findStoppedFolder(context: Context): Promise<string | undefined> {
-  const folder = findNamedFolder(context)
-  try {
-    if (folder !== undefined) await pingControlSocket(folder, readRunningFile(folder))
-    return undefined
-  } catch (error) {
-    if (error instanceof NotRunningFailure) return folder
-    throw error
-  }
-}
-
-/** Rejects unless the app is running with a cluster. After it has stopped, another program may be listening on its ports. */
-export async function requireLocalCluster(io: CommandIo): Promise<Pick<RunningFile, 'registryUrl'>> {
-  const folder = resolve(clusterFolder(io))
-  const file = readRunningFile(folder)
-  if (file.brokerPorts.length === 0) throw notRunningFailure(folder)
-  await pingControlSocket(folder, file)
-  return file
-}
+export const connectToApp = ({ app, connection }: AppConnection, transport?: ControlRequest['transport']): AppCalls => ({
+  ...clusterRunningIn(app.folder, startClusterAdvice, transport),
+  connection,
+})
 
 /** Connects to the cluster with this data directory. `advice` is added to the error if none is running there. */
 export function clusterRunningIn(folder: string, advice: string, transport: ControlRequest['transport'] = 'cli'): RunningCluster {

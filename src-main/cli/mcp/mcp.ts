@@ -1,6 +1,6 @@
-import { findRegistryFromOption } from '../connection/command-registry.ts'
-import { describeLocalTarget } from '../connection/default-folder.ts'
-import { commandDecoders, schemaOptions } from '../own/records/command-decoding.ts'
+import { announceDefaultTarget } from '../connection/command-cluster.ts'
+import { openWithoutCluster } from '../connection/open-cluster.ts'
+import { schemaOptions } from '../own/records/command-decoding.ts'
 import { defineCommand } from '../shell/command.ts'
 import { flag, repeatableOption } from '../shell/options.ts'
 
@@ -22,10 +22,10 @@ export const mcp = defineCommand({
     const { serveTools } = await import('./mcp-server.ts')
     const { createCommandWorkbench } = await import('../connection/command-workbench.ts')
     // Reports a wrong option or a broken decoder at the start.
-    const decoders = commandDecoders(given, io, await findRegistryFromOption(context))
+    const { decoders } = await openWithoutCluster(context)
     for (const path of given.decoder) decoders.addFile(path)
     const allowsWrites = given['allow-writes']
-    if (allowsWrites && context.usesLocalCluster) io.printError(describeLocalTarget(io))
+    if (allowsWrites) announceDefaultTarget(context)
     const workbench = createCommandWorkbench(context, { reads: 'mcp', writes: allowsWrites ? 'mcp-write' : 'mcp' })
     try {
       await serveTools({ workbench, allowsWrites, version: io.version, signal: io.signal })

@@ -18,7 +18,7 @@ import {
 import { plural } from '../../shared/text/numbers.ts'
 import { type DiagnosisScope, type FindingLevel, toPublicFinding } from '../../contract/views/findings.ts'
 import { notRunningFailure } from '../connection/control-client.ts'
-import { findNamedFolder, findStoppedFolder } from '../connection/running-cluster.ts'
+import { CommandCluster } from '../connection/command-cluster.ts'
 import { createCommandWorkbench } from '../connection/command-workbench.ts'
 import { formatObservedTime, readFindings } from './read-findings.ts'
 import { defineCommand } from '../shell/command.ts'
@@ -53,7 +53,7 @@ export const doctor = defineCommand({
     if (positionalArguments.length > 0)
       throw new UsageFailure(`write --bootstrap-server or --data before ${positionalArguments[0]}`)
     const isNotIgnored = parseIgnored(options.ignore)
-    const stoppedFolder = await findStoppedFolder(context)
+    const { stoppedFolder, localFolder } = await CommandCluster.find(context)
     const advice = await listRestoreAdvice(stoppedFolder)
     if (stoppedFolder !== undefined && advice.length > 0)
       throw new CommandFailure(notRunningFailure(stoppedFolder).message, undefined, advice)
@@ -95,7 +95,7 @@ export const doctor = defineCommand({
     if (options.json)
       for (const line of [...observations.flatMap(it => it.trimEnd().split('\n')), ...closingLines]) io.printError(line)
     if (findings.some(it => it.id === 'cluster-failed'))
-      for (const line of await listRestoreAdvice(findNamedFolder(context))) io.printError(line)
+      for (const line of await listRestoreAdvice(localFolder)) io.printError(line)
     return findings.some(it => failingLevels.includes(it.level)) ? 1 : 0
   },
 })

@@ -2,7 +2,8 @@
 // the fields of the fault, and the cluster validates them.
 import type { FaultView } from '../../contract/views/faults.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
-import { runningCluster } from '../connection/running-cluster.ts'
+import { CommandCluster, requireHost } from '../connection/command-cluster.ts'
+import { connectToApp } from '../connection/running-cluster.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
 import { defineCommand } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -69,10 +70,10 @@ export const faults = defineCommand({
     const givenFaultOptions = listGivenFaultOptions(givenOptions)
     const [firstFaultOption] = Object.keys(givenFaultOptions)
     const { action, id } = parseAction(positionalArguments, firstFaultOption)
-    const cluster = await runningCluster(context, { purpose: 'faults' })
+    const cluster = connectToApp(await requireHost(await CommandCluster.find(context), 'faults'))
     const print = (jsonValue: unknown, textLines: readonly string[]) =>
       io.write((givenOptions.json ? [JSON.stringify(jsonValue)] : textLines).map(line => `${withoutControls(line)}\n`).join(''))
-    const connection = 'local'
+    const { connection } = cluster
     switch (action) {
       case 'add': {
         const addedFault = await cluster.call('faults.add', { connection, fault: givenFaultOptions })

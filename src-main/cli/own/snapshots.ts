@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatAgo, formatBytes, plural } from '../../shared/text/numbers.ts'
 import type { ChangesSince, ListedSnapshot, RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
-import { findStoppedFolder, runningCluster } from '../connection/running-cluster.ts'
+import { type ClusterContext, CommandCluster, requireHost } from '../connection/command-cluster.ts'
+import { connectToApp } from '../connection/running-cluster.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
 import { defineCommand } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -35,18 +36,15 @@ export const snapshots = defineCommand({
   },
 })
 
-async function runAction(
-  context: Parameters<typeof runningCluster>[0],
-  request: ReturnType<typeof parseAction>,
-): Promise<unknown> {
+async function runAction(context: ClusterContext, request: ReturnType<typeof parseAction>): Promise<unknown> {
   const { action, name } = request
-  const folder = await findStoppedFolder(context)
+  const cluster = await CommandCluster.find(context)
+  const folder = cluster.stoppedFolder
   if (action !== 'save' && folder !== undefined && isDataDirectory(folder)) {
     const { runOffline } = await import('./offline-snapshots.ts')
     return await runOffline(folder, action, name, context.io)
   }
-  const cluster = await runningCluster(context, { purpose: 'snapshots' })
-  return await cluster.call(`snapshots.${action}`, request, { timeoutMs })
+  return await connectToApp(await requireHost(cluster, 'snapshots')).call(`snapshots.${action}`, request, { timeoutMs })
 }
 
 const isDataDirectory = (folder: string): boolean => ['cluster.json', 'snapshots'].some(name => existsSync(join(folder, name)))

@@ -37,13 +37,12 @@ export interface Command<O extends Options = Options> {
 /** What a command receives. It inherits `given`, the values of the options, and `rest`, the positional arguments. */
 export interface CommandContext<O extends Options> extends ParsedArguments<O & typeof sharedOptions> {
   readonly io: CommandIo
-  /** True if one of our own commands got no address, so that `connect` uses the running app's cluster. */
-  readonly usesLocalCluster: boolean
   /** The arguments, unparsed. */
   readonly words: readonly string[]
   /**
    * Returns a connected client, which is closed when the command ends. It has the metadata of `choice.topics`: by default of no topic,
    * and with null of all topics. Throws CommandFailure if no broker responds within 10 s.
+   * This is for Kafka's tools. Our own commands connect through `CommandCluster`.
    */
   connect(choice?: Partial<ConnectionChoice>): Promise<KafkaClient>
   /**

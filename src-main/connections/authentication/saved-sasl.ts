@@ -27,7 +27,7 @@ export function combineSaslSettings(security: ConnectionSecurity, secrets: SaslS
   if (mechanism === 'AWS_MSK_IAM') return toAwsSettings(security, secrets)
   const { username } = security
   const { password } = secrets
-  if (username === null || password === null) throw createMissingCredentialsError('a user and a password')
+  if (username === null || password === null) throw new MissingSecretError('a user and a password')
   return { mechanism, username, password }
 }
 
@@ -36,7 +36,7 @@ function toAwsSettings({ username, aws }: ConnectionSecurity, { password, sessio
   const settings = aws ?? { credentials: 'profile', profile: null, region: null }
   if (settings.credentials !== 'keys')
     return { ...settings, mechanism, accessKeyId: null, secretAccessKey: null, sessionToken: null }
-  if (username === null || password === null) throw createMissingCredentialsError('an access key and its secret')
+  if (username === null || password === null) throw new MissingSecretError('an access key and its secret')
   return { ...settings, mechanism, accessKeyId: username, secretAccessKey: password, sessionToken }
 }
 
@@ -58,20 +58,27 @@ function toOauthCredentials({ protocol, username, oauth }: ConnectionSecurity, s
   // The default method is the client credentials grant. It needs no login if `tokenUrl` is absent or names a file.
   const usesClientCredentials = method === undefined && tokenUrl?.startsWith('http')
   if (usesClientCredentials && (username === null || password === null))
-    throw createMissingCredentialsError('a client id and a client secret for the token endpoint')
+    throw new MissingSecretError('a client id and a client secret for the token endpoint')
   const usesCloudAccount = method === 'az' || method === 'gcloud' || method === 'managed-identity'
   if (usesCloudAccount && protocol !== 'sasl-tls')
     throw createSaslError('the token of a cloud account is only sent over TLS: use SASL_SSL')
   const requiredSecret = method === undefined ? undefined : requiredSecretByMethod[method]
   // The secret may also come from a file.
   if (requiredSecret !== undefined && file === undefined && oauthSecret === null)
-    throw createSaslError(`the connection needs ${requiredSecret}: enter it in its settings`)
+    throw new MissingSecretError(requiredSecret, 'it')
   // Without a client id, no client secret is used, even if one is still stored for the connection.
   const clientSecret = username === null ? null : password
   return { ...settings, mechanism: 'OAUTHBEARER', clientId: username, clientSecret, ...(requiredSecret ? { oauthSecret } : {}) }
 }
 
-const createMissingCredentialsError = (what: string): KafkaClientError =>
-  createSaslError(`the connection needs ${what}: enter them in its settings`)
+export class MissingSecretError extends KafkaClientError {
+  /** For example, `a refresh token`. */
+  readonly secret: string
+
+  constructor(secret: string, pronoun: 'it' | 'them' = 'them') {
+    super('SASL_AUTHENTICATION_FAILED', {}, `the connection needs ${secret}: enter ${pronoun} in its settings`)
+    this.secret = secret
+  }
+}
 
 const createSaslError = (detail: string): KafkaClientError => new KafkaClientError('SASL_AUTHENTICATION_FAILED', {}, detail)

@@ -26,7 +26,7 @@ import { reportUnusedLogin } from './security/unused-login.ts'
 import { findUnresolved, resolveVariables } from './variables.ts'
 import { badInput } from '../../base/failures.ts'
 import { type ReadFile, readNamedFiles } from './named-files.ts'
-import { checkTlsHints, findUnusedTls, inferProtocol } from './security/security-protocol.ts'
+import { checkTlsHints, findUnusedTls, inferProtocol, reportUnusedCredentials } from './security/security-protocol.ts'
 
 /** The limit for each list in the result. */
 const listedItemsMax = 1_000
@@ -42,15 +42,16 @@ const unreadableFileHints = {
  * Converts client settings in any common format into a connection. Referenced files are read with `readFile`. If the text describes
  * several clusters, only one is used: `chosenCluster`, or else a default one.
  *
- * `isCommandConfig` is true for the file of `--command-config`, which Kafka's own tools read too. Its Java properties, such as
+ * `command` is set for the file of `--command-config`, which Kafka's own tools read too. Its Java properties, such as
  * `sasl.mechanism`, then follow the rules of those tools: the last value wins, and `$` does not start a variable.
  */
 export async function readConnection(
   text: string,
   readFile: ReadFile,
   chosenCluster?: string,
-  isCommandConfig = false,
+  command?: { readonly hasSaslProtocol: boolean },
 ): Promise<PastedConnection> {
+  const isCommandConfig = command !== undefined
   // 1. Parse the text.
   const parsedText = await readSettingsText(text)
   const { form: formatName, settings: parsedSettings, problem: syntaxProblem, warnings: syntaxWarnings = [] } = parsedText
@@ -88,6 +89,7 @@ export async function readConnection(
   const kerberos = resolveKerberos(draft)
   checkTlsHints(draft, scope.tlsHints)
   inferProtocol(draft)
+  if (command?.hasSaslProtocol !== true) reportUnusedCredentials(draft, isCommandConfig ? 'add it' : 'choose the protocol below')
   resolveRegistryLogin(draft)
   // The app shows warnings together with the problems. A command gets them separately, because it stops at any problem.
   if (!isCommandConfig) draft.problems.push(...findUnusedTls(draft), ...draft.warnings)

@@ -194,6 +194,7 @@ export const appCalls = {
    */
   'connections.watch': stream<readonly ConnectionView[]>()(z.object({ includesPractice: z.boolean().optional() }).optional(), {
     writes: false,
+    transports: ['ui', 'cli'],
   }),
   'connections.add': call<ConnectionView>()(newConnection, { writes: false }),
   'connections.update': call<ConnectionView>()(changedConnection, { writes: false }),

@@ -107,7 +107,7 @@ export const topicSetCalls = {
     internal: true,
     transports: ['ui', 'mcp'],
   }),
-  'topicSet.stats': stream<FieldStats>()(statsOfSet, { writes: false, internal: true }),
+  'topicSet.stats': stream<FieldStats>()(statsOfSet, { writes: false, internal: true, transports: ['ui', 'cli'] }),
   /** `columns` get `[topic]` as their first, unless they have it. */
   'topicSet.export': stream<ExportProgress>()(exportOfSet, { writes: false, internal: true }),
   'topicSet.countNew': call<NewRecords>()(countNew, { writes: false, internal: true }),

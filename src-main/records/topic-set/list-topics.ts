@@ -11,11 +11,17 @@ const patternTimeoutMs = 1_000
  * Returns the set's current topics, sorted. A named topic is listed even if it doesn't exist, so that reading it reports a gap. Brokers
  * hide the topics that the user may not describe. Throws BAD_INPUT for an invalid pattern.
  */
-export async function listTopicsInSet(client: KafkaClient, set: TopicSet, signal: AbortSignal): Promise<string[]> {
+export const listTopicsInSet = (client: KafkaClient, set: TopicSet, signal: AbortSignal): Promise<string[]> =>
+  selectTopicsInSet(set, async () => [...(await client.refresh(null, { signal })).topics.values()])
+
+/** The same for a caller without a client. */
+export async function selectTopicsInSet(
+  set: TopicSet,
+  fetchTopics: () => Promise<readonly Parameters<typeof isInternal>[0][]>,
+): Promise<string[]> {
   if (set.kind === 'names') return [...new Set(set.names)].sort()
   const pattern = set.kind === 'pattern' ? compileTopicPattern(set.pattern) : undefined
-  const { topics } = await client.refresh(null, { signal })
-  let names = [...topics.values()].filter(topic => !isInternal(topic)).map(topic => topic.name)
+  let names = (await fetchTopics()).filter(topic => !isInternal(topic)).map(topic => topic.name)
   if (pattern !== undefined)
     createRegexTimeout(patternTimeoutMs)(() => {
       names = names.filter(name => pattern.test(name))

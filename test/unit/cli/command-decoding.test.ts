@@ -1,14 +1,18 @@
 import { existsSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { commandDecoders, describeHint } from '../../../src-main/cli/own/records/command-decoding.ts'
 import { writeDecoderFiles } from '../../helpers/data/decoder-files.ts'
 
 const leavingTrace = `require('node:fs').writeFileSync(__filename + '.ran', ''); exports.decode = bytes => bytes.length`
 
 const withSaved = (decoders: readonly object[]) =>
-  commandDecoders({}, { environment: () => undefined, readFile: () => Buffer.from(JSON.stringify({ version: 1, decoders })) })
+  commandDecoders(
+    { registry: null, glue: undefined, local: undefined, settingsFolders: ['data'] },
+    { readFile: () => Buffer.from(JSON.stringify({ version: 1, decoders })) },
+  )
 
-const source = { topic: 't', client: (): never => expect.unreachable() }
+const source = { topic: 't', client: {} as KafkaClient }
 
 it('runs a decoder file that the user named, but never treats a decoder name as a path', () => {
   const path = writeDecoderFiles({ 'size.cjs': leavingTrace })

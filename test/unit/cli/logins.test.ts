@@ -2,7 +2,8 @@ import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { plainSettingsOf } from '../../../src-main/cli/connection/client-settings.ts'
-import { commandRegistry } from '../../../src-main/cli/connection/command-registry.ts'
+import { CommandCluster } from '../../../src-main/cli/connection/command-cluster.ts'
+import { findRegistry } from '../../../src-main/cli/connection/open-cluster.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
 import { registrySubjects } from '../../../src-main/connections/registry/registry-schemas.ts'
 import { startIdentityProvider } from '../../helpers/fakes/identity-provider.ts'
@@ -34,7 +35,17 @@ function createIo(config: string, { options, jaas, saved }: Setup = {}) {
 }
 
 const choice = { bootstrap: 'b:1', configFile: 'client.properties', saved: undefined, properties: {} }
-const withoutConnection = { route: () => Promise.resolve(undefined), loadWriteGuard: () => Promise.resolve(allowWrites) }
+
+async function findRegistryAt(url: string, io: CommandIo) {
+  const cluster = await CommandCluster.find({
+    io,
+    given: { 'bootstrap-server': choice.bootstrap, 'command-config': choice.configFile, registry: url },
+    connect: () => expect.unreachable(),
+    route: () => Promise.resolve(undefined),
+    loadWriteGuard: () => Promise.resolve(allowWrites),
+  })
+  return await findRegistry(cluster, cluster.resolved)
+}
 
 async function resolveSasl(config: string, setup: Setup = {}) {
   const { io } = createIo(`security.protocol=SASL_SSL\n${config}`, setup)
@@ -155,17 +166,38 @@ it('logs in to the registry that the properties file names, and to no other', as
   provider.respond = () => [200, { access_token: 'fresh' }]
   const { io, warnings } = createIo(`schema.registry.url=${own.url}/
 bearer.auth.issuer.endpoint.url=${provider.origin}\nbearer.auth.client.id=shop\nbearer.auth.client.secret=s3`)
-  const context = { io, given: { 'command-config': 'client.properties' }, ...withoutConnection }
-  for (const { url } of [own, other]) await registrySubjects((await commandRegistry(context, url, undefined)) ?? expect.fail())
+  for (const { url } of [own, other]) await registrySubjects((await findRegistryAt(url, io)) ?? expect.fail())
   expect([own, other].map(it => it.requests[0]?.headers.authorization)).toEqual(['Bearer fresh', undefined])
   expect(warnings).toEqual([expect.stringContaining(`are not sent to ${other.url}`)])
-  expect(await commandRegistry(context, `${own.url},${other.url}`, undefined)).not.toHaveProperty('clientSecret')
+  expect(await findRegistryAt(`${own.url},${other.url}`, io)).not.toHaveProperty('clientSecret')
 })
 
 it('gives the brokers their settings after the registry has read them from a pipe', async () => {
   const chunks = ['security.protocol=SSL']
   const io = { ...createIo('').io, readFile: () => Buffer.from(chunks.shift() ?? '') }
-  const context = { io, given: { 'command-config': choice.configFile }, ...withoutConnection }
-  await commandRegistry(context, 'https://r', undefined)
+  await findRegistryAt('https://r', io)
   expect((await plainSettingsOf(choice, io)).security).toHaveProperty('tls')
+})
+
+describe('a saved connection with a password', () => {
+  const security = { protocol: 'sasl-plaintext', mechanism: 'SCRAM-SHA-512', username: 'ann' }
+  const connect = (config: string) => plainSettingsOf({ ...choice, saved: 'saved' }, createIo(config, { saved: security }).io)
+
+  it.each([
+    'sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="ann" password="s3";',
+    'sasl.username=ann\nsasl.password=s3',
+    'sasl.password=s3',
+  ])('keeps its protocol and mechanism with a file that has only the login: %j', async config => {
+    expect((await connect(config)).security).toEqual({ sasl: { mechanism: 'SCRAM-SHA-512', username: 'ann', password: 's3' } })
+  })
+
+  it('says how to pass the password, and not to enter it in the app', async () => {
+    await expect(connect('acks=all')).rejects.toThrow(/saved needs a user and a password.*--command-config FILE$/)
+  })
+
+  it('lends its protocol to no other address', async () => {
+    await expect(plainSettingsOf(choice, createIo('sasl.password=s3').io)).rejects.toThrow(
+      'no security.protocol that uses them: add it',
+    )
+  })
 })

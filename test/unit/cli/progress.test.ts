@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import type { RunningCluster } from '../../../src-main/cli/connection/running-cluster.ts'
-import { readStats, readStatsUntilInterrupted, type StatsRequest } from '../../../src-main/cli/own/records/read-stats.ts'
+import { type ReadStats, readStatsUntilInterrupted } from '../../../src-main/cli/own/records/read-stats.ts'
 import { createProgressPrinter } from '../../../src-main/cli/shell/progress.ts'
 
 it.each([
@@ -22,16 +21,11 @@ it.each([
 })
 
 it('interrupted statistics are returned as incomplete, and other failures are thrown', async () => {
-  async function run(_name: string, _input: unknown, { onItem }: { onItem(item: unknown): void }): Promise<never> {
-    onItem({ state: 'running', progress: 0.4, recordsRead: 7, notes: [], coverage: { gaps: [] } })
+  const readStats: ReadStats = async onProgress => {
+    onProgress({ state: 'running', progress: 0.4, recordsRead: 7, notes: [], coverage: { gaps: [] } } as never)
     throw new Error('the socket was closed')
   }
-  const read = (signal: AbortSignal) =>
-    readStatsUntilInterrupted(
-      onProgress => readStats({} as StatsRequest, { app: { run } as unknown as RunningCluster }, signal, onProgress),
-      signal,
-      () => undefined,
-    )
+  const read = (signal: AbortSignal) => readStatsUntilInterrupted(readStats, signal, () => undefined)
   expect(await read(AbortSignal.abort())).toMatchObject({
     state: 'incomplete',
     recordsRead: 7,

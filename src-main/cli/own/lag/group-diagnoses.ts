@@ -14,7 +14,7 @@ import { GroupProgress } from '../../../monitoring/diagnosis/groups/progress.ts'
 import { toOffsetSample } from '../../../monitoring/diagnosis/groups/group-context.ts'
 import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
 import { fetchCleanupPolicies } from '../../../admin/topics/cleanup-policies.ts'
-import type { RunningCluster } from '../../connection/running-cluster.ts'
+import type { AppCalls } from '../../connection/running-cluster.ts'
 import type { TopicOffsets } from '../../../sampling/topics/topic-offsets.ts'
 import { TimeLags } from './time-lags.ts'
 import { WatchedTotals } from './watched-totals.ts'
@@ -32,8 +32,7 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
 /** Keeps the samples that it has taken, so the diagnosis of a group gets more specific with each call. */
 export class GroupDiagnoses {
   readonly #client: KafkaClient
-  /** The app that is running the cluster, if it is a local one. */
-  readonly #runningApp: RunningCluster | undefined
+  readonly #runningApp: AppCalls | undefined
   /** By group: the samples that this process has taken. `progress` tracks each partition's commits, and `totals` the total lag. */
   readonly #historyByGroup = new Map<
     string,
@@ -43,7 +42,7 @@ export class GroupDiagnoses {
   /** Undefined for a topic whose policy could not be read. */
   readonly #cleanupPolicies = new Map<string, string | undefined>()
 
-  constructor(client: KafkaClient, runningApp: RunningCluster | undefined) {
+  constructor(client: KafkaClient, runningApp: AppCalls | undefined) {
     this.#client = client
     this.#runningApp = runningApp
     this.#timeLags = new TimeLags(client)
@@ -69,12 +68,15 @@ export class GroupDiagnoses {
 
   /** The groups for which a local cluster has findings, even if they have no lag. */
   async listGroupsWithFindings(): Promise<ReadonlySet<string>> {
-    const findings = (await this.#runningApp?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
+    const findings =
+      (await this.#runningApp?.call('findings.recent', { connection: this.#runningApp.connection }).catch(() => undefined)) ?? []
     return new Set(findings.flatMap(listAffectedGroups))
   }
 
   async #diagnose(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
-    const appDiagnosis = await this.#runningApp?.call('findings.group', { connection: 'local', group }).catch(() => null)
+    const appDiagnosis = await this.#runningApp
+      ?.call('findings.group', { connection: this.#runningApp.connection, group })
+      .catch(() => null)
     return appDiagnosis ?? (await this.#diagnoseFromOffsets(group, signal))
   }
 

@@ -2,7 +2,8 @@
 // lagging, and prints the reason for each to standard error. With `--watch`, this repeats until Ctrl-C.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
-import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
@@ -35,8 +36,8 @@ type Context = CommandContext<typeof options>
 /** What the command keeps from one refresh to the next. */
 interface Session {
   readonly client: KafkaClient
-  /** The Brokerbench app, if it is running this cluster. It can improve the explanations. */
-  readonly runningApp: RunningCluster | undefined
+  /** The app that is observing this cluster, which can improve the explanations. */
+  readonly runningApp: AppCalls | undefined
   readonly diagnoses: GroupDiagnoses
   /** The lag that was last printed for each group and topic. */
   readonly previousLags: Map<string, Lag>
@@ -54,9 +55,11 @@ export const lag = defineCommand({
       return await printHistory(context, given.since)
     }
     if ((given.until ?? given['max-download']) !== undefined) throw new UsageFailure('--until and --max-download need --since')
-    const client = await context.connect()
+    const cluster = await CommandCluster.find(context)
+    const client = await cluster.connect()
     // JSON output has no explanations, so it does not need the app.
-    const runningApp = given.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
+    const observer = given.json ? undefined : (await cluster.resolve()).observer
+    const runningApp = observer && connectToApp(observer)
     const session: Session = { client, runningApp, diagnoses: new GroupDiagnoses(client, runningApp), previousLags: new Map() }
     do {
       const printedRows = await refresh(context, session)
@@ -135,8 +138,9 @@ function reportRemovedRecords(rows: readonly GroupTopicLag[], io: CommandIo): vo
  * Consumers that never commit have no rows, but the running app can derive their lag from their fetches. This returns a line for each.
  * Errors are ignored, because an app of an earlier release does not support the call.
  */
-async function describeFetchLags(runningApp: RunningCluster | undefined, groups: readonly string[]): Promise<string[]> {
-  const consumers = (await runningApp?.call('groups.fetchLags', { connection: 'local' }).catch(() => undefined)) ?? []
+async function describeFetchLags(runningApp: AppCalls | undefined, groups: readonly string[]): Promise<string[]> {
+  const consumers =
+    (await runningApp?.call('groups.fetchLags', { connection: runningApp.connection }).catch(() => undefined)) ?? []
   return consumers
     .filter(it => groups.length === 0 || groups.includes(it.name))
     .map(it => `${it.name}: By fetch position, its lag in ${it.topic} is ${formatLag(it.lag, 'sentence')}. It has not committed.`)

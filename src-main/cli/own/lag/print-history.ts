@@ -3,7 +3,8 @@ import { FailureError } from '../../../contract/failure.ts'
 import { rebuildHistory } from '../../../monitoring/past-lag/rebuild-history.ts'
 import { parseSizeBytes } from '../../../shared/text/amounts.ts'
 import { formatBytes, formatCount } from '../../../shared/text/numbers.ts'
-import { runningCluster } from '../../connection/running-cluster.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { connectToApp } from '../../connection/running-cluster.ts'
 import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -28,16 +29,20 @@ export async function printHistory(context: CommandContext<typeof historyOptions
   const timeZone = localTimeZone()
   const range = parseHistoryRange({ since, until: given.until }, { timeZone, nowMs: Date.now() }, it => io.printError(it))
   const bytesMax = parseDownloadLimit(given['max-download'])
-  const client = await context.connect()
+  const cluster = await CommandCluster.find(context)
+  const client = await cluster.connect()
   const listsAll = given.group.length === 0
   const groups = listsAll ? (await listConsumerGroups(client, ['streams'])).map(it => it.groupId).sort() : given.group
   if (listsAll && groups.length > unnamedGroupsMax)
     throw new UsageFailure(`the cluster has ${formatCount(groups.length)} groups: choose some with --group`)
   if (groups.length === 0) io.printError('No consumer groups were found.')
-  const runningApp = await runningCluster(context, { client }).catch(() => undefined)
+  const { observer } = await cluster.resolve()
+  const runningApp = observer && connectToApp(observer)
   const { signal } = io
   const sources: HistorySources = {
-    app: runningApp && { call: (name, input) => runningApp.call(name, { ...input, connection: 'local' } as never, { signal }) },
+    app: runningApp && {
+      call: (name, input) => runningApp.call(name, { ...input, connection: runningApp.connection } as never, { signal }),
+    },
     rebuild: request => rebuildHistory(client, request, signal),
   }
   const histories: GroupHistory[] = []

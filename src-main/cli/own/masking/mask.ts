@@ -11,7 +11,8 @@ import type { MaskPreview, NameGroup } from '../../../contract/views/masking.ts'
 import type { MaskSource } from '../../../transfer/masking/open-masker.ts'
 import { previewMasking, proposeMasking } from '../../../transfer/masking/preview-masking.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
-import { findSourceRegistry } from '../../connection/command-registry.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster } from '../../connection/open-cluster.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -43,8 +44,8 @@ export const mask = defineCommand({
     const masking = readMaskingOptions(context)
     if (given['confirm-names'] && (masking === undefined || given.out === undefined))
       throw new UsageFailure('--confirm-names needs --out, and --anonymize or other masking options')
-    const registry = await findSourceRegistry(context)
-    const source = await openMaskSource({ client: await context.connect(), registry }, io.signal)
+    const { client, registry } = await openCluster(await CommandCluster.find(context))
+    const source = await openMaskSource({ client, registry }, io.signal)
     try {
       await (masking === undefined ? propose(context, source, topic) : preview(context, source, topic, masking))
     } catch (error) {

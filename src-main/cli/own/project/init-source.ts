@@ -8,7 +8,8 @@ import { isReservedTopic } from '../../../base/internal-topics.ts'
 import { orFailure, registryClient } from '../../../connections/registry/client.ts'
 import type { DeclaredTopic } from '../../../settings/project/cluster-description.ts'
 import { entriesMax } from '../../../settings/saved-format.ts'
-import { findBrowseRegistry, findSourceRegistry } from '../../connection/command-registry.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster } from '../../connection/open-cluster.ts'
 import { type CommandContext, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { repeatableOption, text } from '../../shell/options.ts'
@@ -25,9 +26,8 @@ export async function readSourceCluster(context: CommandContext<typeof initSourc
   const { given, io } = context
   const notes: string[] = []
   const note: Note = sentence => void notes.push(sentence)
-  const client = await context.connect(withAllTopics)
+  const { client, registry } = await openCluster(await CommandCluster.find(context), withAllTopics.topics)
   const topics = await declareTopics(client, chooseTopics([...client.cluster().topics.values()], given.topic, note), note)
-  const registry = await (given.connection === 'local' ? findBrowseRegistry(context) : findSourceRegistry(context))
   if (registry === null) return { topics, schemas: [], notes: [...notes, 'No schemas were read. That needs --registry URL.'] }
   const subjectsOfTopics = new Set(topics.flatMap(({ name }) => [`${name}-key`, `${name}-value`]))
   const isWanted = (subject: string) => given.topic.length === 0 || subjectsOfTopics.has(subject)

@@ -11,7 +11,8 @@ import { locateProjectFile, projectTextBytesMax, readProjectText } from '../../.
 import { parseDescription } from '../../../settings/project/read-project.ts'
 import { clusterSections, parseAsText } from '../../../settings/saved-format.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { hasAddress } from '../../connection/default-cluster.ts'
+import { readSourceOptions } from '../../connection/cluster-options.ts'
+import { hasAddress } from '../../connection/resolve-cluster.ts'
 import { defaultFolder } from '../../connection/default-folder.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -25,7 +26,7 @@ export const init = defineCommand({
   examples: ['', '-b localhost:9092 --registry http://localhost:8081', '-c staging --topic orders --dry-run'],
   async run(context) {
     const { given, io, rest } = context
-    const hasSource = hasAddress(given) || io.dataDirectory !== undefined
+    const hasSource = hasAddress(readSourceOptions(given)) || io.dataDirectory !== undefined
     if (rest.length > 1) throw new UsageFailure('give at most one folder')
     if (!hasSource && (given.registry !== undefined || given.topic.length > 0))
       throw new UsageFailure('--topic and --registry need a cluster: add --bootstrap-server or --connection')

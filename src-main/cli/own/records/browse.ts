@@ -4,16 +4,17 @@ import type { BrowseOutcome } from '../../../contract/views/browse.ts'
 import { browseRecords, type BrowseRequest, type BrowseSetRequest } from '../../../records/browse/browse-records.ts'
 import { BrowsePrinter } from './browse-printer.ts'
 import type { BrowsedView } from './browse-view.ts'
-import { findBrowseRegistry } from '../../connection/command-registry.ts'
-import { commandDecoders, type DecodedTopic, describeHint, schemaOptions } from './command-decoding.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { type OpenCluster, openCluster } from '../../connection/open-cluster.ts'
+import { describeHint, schemaOptions } from './command-decoding.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { createProgressPrinter } from '../../shell/progress.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import { parseSelection, selectDecoding, selectionOptions } from './selection-options.ts'
+import { parseSelection, printNotes, selectDecoding, selectionOptions } from './selection-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { assertAppliesToSet, connectToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
+import { assertAppliesToSet, openTopicSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
 
 const newestDefault = 20
 /** Hints suggest a command-line flag, and not the argument of an MCP tool. */
@@ -107,8 +108,7 @@ function planBrowse(context: Context, savedView: BrowsedView | undefined) {
   const { given, io } = context
   const target = parseTopicOrSet(context, savedView?.view.topic ?? savedView?.view.topics)
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
-  const onNote = (note: string) => io.printError(`Note: ${withoutControls(note)}`)
-  const selection = savedView?.selection ?? parseSelection(given, { newestMin: 0, onNote })
+  const selection = savedView?.selection ?? parseSelection(given, { newestMin: 0, onNote: printNotes(io) })
   if (typeof target !== 'string') assertAppliesToSet(selection)
   const hasStart =
     savedView === undefined ? given.from !== undefined || given.offsets !== undefined : selection.start.kind !== 'newest'
@@ -142,24 +142,23 @@ async function connect(
   { target, savedView, selection }: BrowsePlan,
 ): Promise<BrowseRequest | BrowseSetRequest> {
   const { given, io } = context
-  const decoders = commandDecoders(given, io, await findBrowseRegistry(context), savedView?.schemas)
+  const cluster = await CommandCluster.find(context)
   const choicesByTopic = new Map(
     savedView?.view.decoders?.map(it => [
       it.topic,
       { 'key-decoder': given['key-decoder'] ?? it.keyDecoder, 'value-decoder': given['value-decoder'] ?? it.valueDecoder },
     ]),
   )
-  const decodeWith = (client: DecodedTopic['client']) => (topic: string) =>
-    selectDecoding(choicesByTopic.get(topic) ?? savedView?.decoders ?? given, decoders, { topic, client })
+  const decodeWith = (source: OpenCluster) => (topic: string) =>
+    selectDecoding(choicesByTopic.get(topic) ?? savedView?.decoders ?? given, source, topic)
   const common = { signal: io.signal, threads: io.scanThreads, watched: savedView?.fields }
-  // Decodings are created before connecting, so that an invalid decoder fails early.
   if (typeof target === 'string') {
-    const decoding = decodeWith(() => client)(target)
-    const client = await context.connect({ topics: [target] })
-    return { ...common, client, decoding, selection: { topic: target, ...selection } }
+    const source = await openCluster(cluster, [target])
+    return { ...common, client: source.client, decoding: decodeWith(source)(target), selection: { topic: target, ...selection } }
   }
-  const createDecoding = decodeWith(() => client)
+  const source = await openTopicSet(cluster, target)
+  const createDecoding = decodeWith(source)
+  // An invalid decoder fails before any topic is read.
   for (const topic of ['', ...choicesByTopic.keys()]) createDecoding(topic)
-  const { client, topics } = await connectToSet(context, target)
-  return { ...common, client, createDecoding, selection: { topics, ...selection } }
+  return { ...common, client: source.client, createDecoding, selection: { topics: source.topics, ...selection } }
 }

@@ -4,19 +4,19 @@ import { join, resolve } from 'node:path'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { glueSettings } from '../../../contract/calls/registry.ts'
 import { customNameOf, decodersInMenu, isValidChain } from '../../../contract/decoders.ts'
+import { readSchemaFolder } from '../../../formats/decoders/schemas/schema-folder.ts'
 import type { CustomDecoderFile } from '../../../contract/views/app.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { shellText } from '../../../shared/text/shell-text.ts'
 import { openTopicFormat } from '../../../records/reading/topic-formats.ts'
 import { customDecoders, createDecoderLookup } from '../../../formats/decoders/custom/custom-decoder.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
-import { type ChosenDecoder, type Decoding, newDecoding } from '../../../formats/decoders/decoding.ts'
+import { type ChosenDecoder, type Decoding, newDecoding, type SchemaSources } from '../../../formats/decoders/decoding.ts'
 import type { ReadSchemas } from '../../../formats/decoders/schemas/local-schemas.ts'
 import { decoderFilesName, savedDecoderFiles, withDecoderFile } from '../../../settings/decoder-files.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { type GlueAddress, glueAddress, glueSchemas } from '../../../connections/registry/glue.ts'
 import { registrySchemas } from '../../../connections/registry/registry-schemas.ts'
-import { defaultFolder } from '../../connection/default-folder.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { inGroup, text } from '../../shell/options.ts'
@@ -30,14 +30,10 @@ export const schemaOptions = inGroup('decoding', {
 
 type SchemaOptionValues = { readonly [Name in keyof typeof schemaOptions]?: string | undefined }
 
-/**
- * Matches the last step of a decoder choice if it is the path of a JavaScript, TypeScript or Avro schema file, such as `./order.avsc` in
- * `base64>./order.avsc`. A step that starts with `custom:` or `schema:` is a name, not a path.
- */
-export const decoderFilePattern = /(?<=^|>)(?!custom:|schema:)[^>]+\.(?:[cm]?[jt]s|avsc)$/i
-
 /** How commands decode records. */
 export interface CommandDecoders {
+  /** Where the decoders find schemas. Masking and the checks before a write use them too. */
+  readonly schemas: SchemaSources
   /** Registers a decoder file named on the command line, and returns its decoder name, `custom:NAME`. Throws CommandFailure. */
   addFile(path: string): string
   /**
@@ -49,8 +45,7 @@ export interface CommandDecoders {
 
 export interface DecodedTopic {
   readonly topic: string
-  /** Called only while records are being decoded, so that decoders can be checked before connecting. */
-  readonly client: () => KafkaClient
+  readonly client: KafkaClient
 }
 
 /**
@@ -64,18 +59,26 @@ export function describeHint({ part, text, current, choices }: FormatHint, style
   return current === 'hex' ? `${text} Try --${part}-decoder FILE.avsc` : text
 }
 
+interface DecoderSources {
+  readonly registry: HttpAddress | null
+  readonly glue: GlueAddress | undefined
+  /** The schemas of the schema folder. */
+  readonly local: ReadSchemas | undefined
+  /** The data directories whose custom decoders can be chosen. */
+  readonly settingsFolders: readonly string[]
+}
+
+type FileIo = Pick<CommandIo, 'readFile'>
+
 export function commandDecoders(
-  optionValues: SchemaOptionValues,
-  io: Pick<CommandIo, 'environment' | 'readFile'>,
-  registry: HttpAddress | null = null,
-  localSchemas?: ReadSchemas,
+  { registry, glue: glueRegistry, local: localSchemas, settingsFolders }: DecoderSources,
+  io: FileIo,
 ): CommandDecoders {
   const schemas = registry === null ? undefined : registrySchemas(registry)
-  const address = findGlueAddress(optionValues)
-  const glue = address && glueSchemas(address)
+  const glue = glueRegistry && glueSchemas(glueRegistry)
   const getDecoderByPath = customDecoders()
   let commandLineFiles: readonly CustomDecoderFile[] = []
-  const listFiles = () => [...commandLineFiles, ...readDecoderFilesOfUi(io)]
+  const listFiles = () => [...commandLineFiles, ...readDecoderFilesOfUi(settingsFolders, io)]
   const customChoices = () => [...new Set(listFiles().map(({ name }) => `custom:${name}`))]
   const findCustomDecoder = (name: string) => createDecoderLookup(listFiles(), getDecoderByPath)(name)
   const checkChoice = (choice = 'auto'): ChosenDecoder => {
@@ -86,7 +89,9 @@ export function commandDecoders(
     if (customName !== undefined) loadOrFail(() => findCustomDecoder(customName).load())
     return choice as ChosenDecoder
   }
+  const sources = { schemas, glue, local: localSchemas, custom: findCustomDecoder }
   return {
+    schemas: sources,
     addFile(typedPath) {
       const path = resolve(typedPath)
       loadOrFail(() => getDecoderByPath(path).load())
@@ -94,17 +99,8 @@ export function commandDecoders(
       return `custom:${commandLineFiles.find(file => file.path === path)?.name}`
     },
     decoding({ topic, client }, key, value) {
-      const topicFormat = () => openTopicFormat(client, topic)
-      return newDecoding({
-        topic,
-        key: checkChoice(key),
-        value: checkChoice(value),
-        schemas,
-        glue,
-        local: localSchemas,
-        custom: findCustomDecoder,
-        topicFormat,
-      })
+      const topicFormat = () => openTopicFormat(() => client, topic)
+      return newDecoding({ ...sources, topic, key: checkChoice(key), value: checkChoice(value), topicFormat })
     },
   }
 }
@@ -142,15 +138,34 @@ function loadOrFail(load: () => unknown): void {
 /** The files on the command line come first, so they win if a name is taken. */
 export const listDecoderFiles = (
   paths: readonly string[],
-  io: Pick<CommandIo, 'environment' | 'readFile'>,
-): CustomDecoderFile[] => [...paths.map(path => resolve(path)).reduce(withDecoderFile, []), ...readDecoderFilesOfUi(io)]
+  settingsFolders: readonly string[],
+  io: FileIo,
+): CustomDecoderFile[] => [
+  ...paths.map(path => resolve(path)).reduce(withDecoderFile, []),
+  ...readDecoderFilesOfUi(settingsFolders, io),
+]
 
-/** Returns the decoder files that were added in the UI, or none if their list is missing or invalid. */
-function readDecoderFilesOfUi(io: Pick<CommandIo, 'environment' | 'readFile'>): readonly CustomDecoderFile[] {
-  const folder = defaultFolder(io)
-  try {
-    return savedDecoderFiles(Buffer.from(io.readFile(join(folder, decoderFilesName))).toString('utf8'))
-  } catch {
-    return []
-  }
+/** Returns what `parse` finds in the file of this name in each data directory. A missing or invalid file has nothing. */
+function readFromSettings<T>(folders: readonly string[], name: string, io: FileIo, parse: (text: string) => readonly T[]): T[] {
+  return folders.flatMap(folder => {
+    try {
+      return parse(Buffer.from(io.readFile(join(folder, name))).toString('utf8'))
+    } catch {
+      return []
+    }
+  })
+}
+
+const readDecoderFilesOfUi = (settingsFolders: readonly string[], io: FileIo): readonly CustomDecoderFile[] =>
+  readFromSettings(settingsFolders, decoderFilesName, io, savedDecoderFiles)
+
+export const findSchemaFolder = (settingsFolders: readonly string[], io: FileIo): string | undefined =>
+  readFromSettings(settingsFolders, 'settings.json', io, text => {
+    const { schemaFolder } = JSON.parse(text) as { readonly schemaFolder?: unknown }
+    return typeof schemaFolder === 'string' ? [schemaFolder] : []
+  })[0]
+
+export async function readSchemaFolderOf(settingsFolders: readonly string[], io: FileIo): Promise<ReadSchemas | undefined> {
+  const folder = findSchemaFolder(settingsFolders, io)
+  return folder === undefined ? undefined : await readSchemaFolder(folder)
 }

@@ -1,8 +1,8 @@
 // The `compare` command. It matches the records of two topics by their link, which is a field that identifies a record, such as its key or
-// an id. The running app does the comparison if both topics are in its cluster. Otherwise, this process reads them.
+// an id.
 import { parseInput } from '../../../base/calls/parse-input.ts'
 import { searchCalls } from '../../../contract/calls/search.ts'
-import type { InputOf } from '../../../contract/contract.ts'
+import type { ParsedOf } from '../../../contract/contract.ts'
 import {
   describeOccurrences,
   describeOutcome,
@@ -12,17 +12,18 @@ import {
 import { shellText, withoutControls } from '../../../shared/text/shell-text.ts'
 import type { ComparedRecord, Comparison, ComparisonHint } from '../../../contract/views/comparison.ts'
 import { compareTopics, type TopicSource } from '../../../records/compare/compare-topics.ts'
-import { commandRegistry } from '../../connection/command-registry.ts'
-import { type RunningCluster, runningCluster } from '../../connection/running-cluster.ts'
+import { hasTargetCluster, targetOptions } from '../../connection/cluster-options.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster } from '../../connection/open-cluster.ts'
+import { findCommonApp } from '../../connection/resolve-cluster.ts'
+import { connectToApp } from '../../connection/running-cluster.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { OutputClosed } from '../../../base/process/output-closed.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
-import { commandDecoders, schemaOptions } from './command-decoding.ts'
-import { usesRunningApp } from './read-stats.ts'
-import { parseSelection, parseTopics, selectDecoding, selectionOptions } from './selection-options.ts'
-import { findTargetCluster, findTargetRegistry, targetOptions } from './target-options.ts'
+import { schemaOptions } from './command-decoding.ts'
+import { parseSelection, parseTopics, printNotes, selectDecoding, selectionOptions, toDecoderInput } from './selection-options.ts'
 
 const options = {
   link: text('FIELD', 'the field that identifies a record in both topics: id, key or header.trace-id; default: key'),
@@ -48,11 +49,9 @@ export const compare = defineCommand({
     const { given, io } = context
     const [topic, toTopic, ...extraTopics] = parseTopics(context)
     if (topic === undefined || toTopic === undefined || extraTopics.length > 0) throw new UsageFailure('name two topics')
-    const usesApp = usesRunningApp(given) && !hasOwnTargetSettings(given)
-    const input = createInput(given, { topic, toTopic, usesApp })
-    const source = usesApp ? { app: await runningCluster(context) } : await openTopics(context, topic, toTopic)
+    const request = parseRequest(context, topic, toTopic)
     const printer = createProgressPrinter(context)
-    const result = await readComparison(input, source, io.signal, completedFraction =>
+    const result = await readComparison(context, request, completedFraction =>
       printer.report(() => `${formatProgressPercent(completedFraction)} compared`),
     )
     const lines = given.json ? [JSON.stringify(result)] : formatComparison(result, given.content)
@@ -66,67 +65,43 @@ export const compare = defineCommand({
 
 type Context = CommandContext<typeof options>
 
-/** Whether the options name another cluster or schema registry for the second topic, which is the "target". */
-const hasOwnTargetSettings = (given: Context['given']): boolean =>
-  findTargetCluster(given) !== undefined || given['to-registry'] !== undefined
+type CompareRequest = ParsedOf<'records.compare'>
 
-function createInput(
-  given: Context['given'],
-  { topic, toTopic, usesApp }: { readonly topic: string; readonly toTopic: string; readonly usesApp: boolean },
-): CompareInput {
-  // Only the app needs the decoders in the request. If this process reads the topics, `openTopics` sets them up.
-  const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
-  const appDecoders = usesApp ? (decoders as Pick<CompareInput, keyof typeof decoders>) : {}
-  // `local` is the id of the app's own cluster. If this process reads the topics, the ids are only labels: two different ones mean that
-  // the topics are in different clusters.
-  const secondConnection = findTargetCluster(given) === undefined ? 'local' : 'other'
-  return {
+function parseRequest({ given, io }: Context, topic: string, toTopic: string): CompareRequest {
+  // Unless the app reads the topics, the connections are only labels: two different ones mean that the topics are in different clusters.
+  return parseInput(searchCalls['records.compare'].input, {
     connection: 'local',
     topic,
-    ...parseSelection(given),
-    ...appDecoders,
-    to: { connection: secondConnection, topic: toTopic, link: given['to-link'], ...appDecoders },
+    ...parseSelection(given, { onNote: printNotes(io) }),
+    to: { connection: hasTargetCluster(given) ? 'other' : 'local', topic: toTopic, link: given['to-link'] },
     link: given.link,
     comparesContent: given.content,
     isSettled: given.settled,
     listMax: given.list,
-  }
+  })
 }
 
-/** Connects to the clusters of both topics, and sets up their decoders. */
-async function openTopics(context: Context, topic: string, toTopic: string) {
-  const { given, io } = context
-  const registry = await commandRegistry(context, given.registry, given.connection)
-  async function open(name: string, clusterOptions: object, registryAddress: typeof registry): Promise<TopicSource> {
-    const client = await context.connect({ ...clusterOptions, topics: [name] })
-    if (client.cluster().topics.get(name)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
-      throw new CommandFailure(`topic ${name} does not exist`)
-    return {
-      client,
-      decoding: selectDecoding(given, commandDecoders(given, io, registryAddress), { topic: name, client: () => client }),
-    }
-  }
-  // Without options of its own, `connect` uses the cluster that the command line names.
-  const defaultCluster = {}
-  return {
-    first: await open(topic, defaultCluster, registry),
-    second: await open(toTopic, findTargetCluster(given) ?? defaultCluster, await findTargetRegistry(context, registry)),
-  }
-}
-
-type CompareInput = InputOf<'records.compare'>
-type CompareSource = { readonly app: RunningCluster } | Readonly<Record<'first' | 'second', TopicSource>>
-
-/** Runs the comparison and returns its result. Depending on `source`, it runs in the app or in this process. */
 async function readComparison(
-  input: CompareInput,
-  source: CompareSource,
-  signal: AbortSignal,
-  onProgress: (completedFraction: number) => void = () => undefined,
+  context: Context,
+  request: CompareRequest,
+  onProgress: (completedFraction: number) => void,
 ): Promise<Comparison> {
-  const request = parseInput(searchCalls['records.compare'].input, input)
-  if (!('app' in source)) return await compareTopics({ ...source, request, signal, onProgress })
-  const lastItem = await source.app.run('records.compare', request, {
+  const { signal } = context.io
+  const [source, target] = await Promise.all([CommandCluster.find(context), CommandCluster.findTarget(context)])
+  const servers = findCommonApp(source.resolved, target.resolved)
+  if (servers === undefined) {
+    const first = await openTopic(source, request.topic)
+    return await compareTopics({ first, second: await openTopic(target, request.to.topic), request, signal, onProgress })
+  }
+  const [from, to] = servers
+  const decoders = toDecoderInput(context.given)
+  const input = {
+    ...request,
+    ...decoders,
+    connection: from.connection,
+    to: { ...request.to, ...decoders, connection: to.connection },
+  }
+  const lastItem = await connectToApp(from).run('records.compare', input, {
     signal,
     onItem(item) {
       if (item.state === 'running') onProgress(item.progress)
@@ -134,6 +109,13 @@ async function readComparison(
   })
   if (lastItem.state === 'running') throw new CommandFailure('the comparison was interrupted')
   return lastItem
+}
+
+async function openTopic(cluster: CommandCluster, topic: string): Promise<TopicSource> {
+  const source = await openCluster(cluster, [topic])
+  if (source.client.cluster().topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
+    throw new CommandFailure(`topic ${topic} does not exist`)
+  return { client: source.client, decoding: selectDecoding(cluster.context.given, source, topic) }
 }
 
 function formatComparison(result: Comparison, comparesContent: boolean): string[] {

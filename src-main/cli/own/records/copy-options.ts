@@ -6,8 +6,8 @@ import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { flag, oneOf, text } from '../../shell/options.ts'
 import { schemaOptions } from './command-decoding.ts'
-import { parseRate, parseSelection, parseTopic, selectionOptions } from './selection-options.ts'
-import { findTargetCluster, requireExplicitSource, targetOptions } from './target-options.ts'
+import { parseRate, parseSelection, parseTopic, printNotes, selectionOptions } from './selection-options.ts'
+import { hasTargetCluster, requireExplicitSource, targetOptions } from '../../connection/cluster-options.ts'
 import { partitionerIds } from '../../../contract/partitioners.ts'
 
 const { topic: topicOption, ...rangeOptions } = selectionOptions
@@ -45,16 +45,16 @@ export function parseCopyRequest(context: CopyCommandContext, nowMs: number): Co
   const { given } = context
   const adviceIfSeveralTopics = ', and the target with --to-topic'
   const topic = parseTopic(context, adviceIfSeveralTopics)
-  if (given['to-topic'] === undefined && findTargetCluster(given) === undefined)
+  if (given['to-topic'] === undefined && !hasTargetCluster(given))
     throw new UsageFailure('name the target with --to-topic, --to-bootstrap-server or --to-connection')
-  requireExplicitSource(context)
+  requireExplicitSource(given)
   const to = { topic: given['to-topic'] ?? topic }
   if (!topicName.safeParse(to.topic).success) throw new UsageFailure(`${JSON.stringify(to.topic)} is not a valid topic name`)
   const { recordsPerSecond, bytesPerSecond } = parseRate(given.rate, 'records')
   return {
     topic,
     to,
-    ...parseSelection(given, { nowMs }),
+    ...parseSelection(given, { nowMs, onNote: printNotes(context.io) }),
     keepPartition: !given['by-key'],
     partitioner: given.partitioner,
     keepTimestamp: !given['new-times'],

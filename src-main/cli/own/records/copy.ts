@@ -13,16 +13,14 @@ import type { CopyContext, CopyRequest } from '../../../transfer/copy/copy-conte
 import { withMasking } from '../../../transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../../transfer/copy/preview-copy.ts'
 import { damagedReason } from '../../../transfer/copy/check-records.ts'
-import { findSourceRegistry } from '../../connection/command-registry.ts'
-import { describeLocalTarget } from '../../connection/default-folder.ts'
+import { announceDefaultTarget, CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster } from '../../connection/open-cluster.ts'
 import { announceSafeValues, readMaskingSecret } from '../masking/mask-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
-import { commandDecoders } from './command-decoding.ts'
 import { maskedFileVersion, plainFileVersion, readResumeFile, type ResumeFile, writeResumeFile } from './resume-file.ts'
 import { parseSelection, selectDecoding } from './selection-options.ts'
-import { findTargetCluster, findTargetRegistry } from './target-options.ts'
 import { type CopyCommandContext, copyCommandOptions, formatIdentifyingOptions, parseCopyRequest } from './copy-options.ts'
 import { createCopyProgressPrinter, printCopyPreview, printCopyResult } from './copy-output.ts'
 
@@ -56,7 +54,12 @@ export const copy = defineCommand({
     const remainingRequest =
       resumeFile === undefined
         ? request
-        : { ...request, filter: parseSelection(given, { nowMs }).filter, ...resumeFile.times, continueFrom: resumeFile.position }
+        : {
+            ...request,
+            filter: parseSelection(given, { nowMs, onNote: () => undefined }).filter,
+            ...resumeFile.times,
+            continueFrom: resumeFile.position,
+          }
     const copyContext = await createCopyContext(context, remainingRequest)
     if (given['dry-run']) return await runDryRun(context, copyContext)
     // Prints the values that `--keep-safe` leaves unmasked, while the user can still stop the command.
@@ -83,22 +86,18 @@ function createResumeFields(
 /** Connects to both clusters, and sets up decoding and masking. */
 async function createCopyContext(context: CopyCommandContext, request: CopyRequest): Promise<CopyContext> {
   const { given, io } = context
-  // Undefined if the target topic is in the source cluster.
-  const targetCluster = findTargetCluster(given)
-  const target = await context.connect(targetCluster)
-  if (context.usesLocalCluster && targetCluster === undefined) io.printError(describeLocalTarget(io))
-  const source = await context.connect({ topics: [request.topic] })
-  if (source.cluster().topics.get(request.topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
+  const [sourceCluster, targetCluster] = await Promise.all([CommandCluster.find(context), CommandCluster.findTarget(context)])
+  const target = await openCluster(targetCluster)
+  if (targetCluster.isDefault) announceDefaultTarget(context)
+  const source = await openCluster(sourceCluster, [request.topic])
+  if (source.client.cluster().topics.get(request.topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new CommandFailure(`topic ${request.topic} does not exist`)
-  const registry = await findSourceRegistry(context)
-  const targetRegistry = await findTargetRegistry(context, registry)
-  const decoders = commandDecoders(given, io, registry)
-  const decoding = selectDecoding(given, decoders, { topic: request.topic, client: () => source })
+  const decoding = selectDecoding(given, source, request.topic)
   // Each request to a broker adds a listener, which Node would report as a leak.
   setMaxListeners(0, io.signal)
   const copyContext = {
-    source: { client: source, registry },
-    target: { client: target, registry: targetRegistry },
+    source: { client: source.client, registry: source.registry },
+    target: { client: target.client, registry: target.registry },
     request,
     decoding,
     signal: io.signal,

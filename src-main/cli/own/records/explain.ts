@@ -5,15 +5,13 @@ import { formatDuration } from '../../../shared/text/numbers.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import type { Downstream } from '../../../contract/views/downstream.ts'
 import type { HistoryEvent, RecordHistory } from '../../../contract/views/record-history.ts'
-import { findRegistryFromOption } from '../../connection/command-registry.ts'
-import { runningCluster } from '../../connection/running-cluster.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
 import { widthOf } from '../../shell/columns.ts'
-import { defineCommand, type CommandContext } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
-import { commandDecoders, schemaOptions } from './command-decoding.ts'
+import { schemaOptions } from './command-decoding.ts'
 import { parseRecordChoice, readDownstream, readHistory } from './read-history.ts'
-import { usesRunningApp } from './read-stats.ts'
-import { parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
+import { parseTopic, selectionOptions } from './selection-options.ts'
 
 const options = {
   topic: selectionOptions.topic,
@@ -38,31 +36,15 @@ export const explain = defineCommand({
     const { given, io } = context
     const topic = parseTopic(context)
     const record = parseRecordChoice({ ...given, leaderEpoch: given['leader-epoch'] })
-    const request = { topic, record, keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
-    const source = await openSource(context, topic)
-    const history = await readHistory(request, source, io.signal)
+    const { history, app } = await readHistory(await CommandCluster.find(context), { topic, record })
     const followsDownstream = given.downstream || given.link !== undefined
-    const downstream = followsDownstream ? await readDownstream(history, given.link, source, io.signal) : undefined
+    const downstream = followsDownstream ? await readDownstream(history, given.link, app, io.signal) : undefined
     const lines = given.json
       ? [JSON.stringify({ ...history, downstream })]
       : [...formatHistory(history), ...(downstream ? formatDownstream(downstream) : [])]
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
   },
 })
-
-/** Returns the running app if it can build the history. Otherwise returns a client and decoders, to build it in this process. */
-async function openSource(context: CommandContext<typeof options>, topic: string) {
-  const { given, io } = context
-  if (usesRunningApp(given)) return { app: await runningCluster(context) }
-  const client = await context.connect({ topics: [topic] })
-  // The address may belong to a cluster in the running app, which knows more about a record than a Kafka client can find out.
-  // So the app is still preferred, unless another option, such as a decoder file, rules it out.
-  const mayUseApp = usesRunningApp({ ...given, 'bootstrap-server': undefined })
-  const app = mayUseApp ? await runningCluster(context, { client }).catch(() => undefined) : undefined
-  if (app !== undefined) return { app }
-  const decoders = commandDecoders(given, io, await findRegistryFromOption(context))
-  return { client, decoding: selectDecoding(given, decoders, { topic, client: () => client }) }
-}
 
 /** Returns the lines of the report: a headline, the record's own events, the events of each consumer, and notes. */
 export function formatHistory(history: RecordHistory): string[] {

@@ -12,11 +12,10 @@ import { findFields } from '../../../transfer/import/known-fields.ts'
 import { openRecordFile, type RecordFileRequest } from '../../../transfer/import/open-record-file.ts'
 import { type PreviewJob, previewImport } from '../../../transfer/import/preview.ts'
 import { isBundle } from '../../../transfer/slices/bundle/is-bundle.ts'
-import { findBrowseRegistry, findSourceRegistry } from '../../connection/command-registry.ts'
-import { describeLocalTarget } from '../../connection/default-folder.ts'
+import { announceDefaultTarget, CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster } from '../../connection/open-cluster.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
-import { commandDecoders } from './command-decoding.ts'
 import { chooseProgressIntervalMs, previewRowsMax } from './copy-output.ts'
 import { type ImportCommandContext, importOptions, parseImportRequest, withChosenFields } from './import-options.ts'
 
@@ -48,12 +47,11 @@ async function openJob(context: ImportCommandContext): Promise<PreviewJob> {
   const { topic, path, timeZone } = parsed
   if (isBundle(path)) throw new CommandFailure(`${path} is an archive: unpack it, or use brokerbench open if it is a bundle`)
   const request = await withChosenFields(context, parsed)
-  const client = await context.connect({ topics: [topic] })
-  if (context.usesLocalCluster) io.printError(describeLocalTarget(io))
+  const { client, registry, decoders } = await openCluster(await CommandCluster.find(context), [topic])
+  announceDefaultTarget(context)
   if (client.cluster().topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new CommandFailure(`topic ${topic} does not exist: create it with brokerbench topics --create`)
-  const registry = await (given.connection === 'local' ? findBrowseRegistry(context) : findSourceRegistry(context))
-  const decoding = commandDecoders(given, io, registry).decoding({ topic, client: () => client })
+  const decoding = decoders.decoding({ topic, client })
   const check = await WriteCheck.open({ client, topic, registry })
   // Each request to a broker adds a listener, which Node would report as a leak.
   setMaxListeners(0, io.signal)

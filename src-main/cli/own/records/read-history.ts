@@ -1,22 +1,21 @@
-// Gets the data for the `explain` command: the history of one record, and its way through downstream topics. The *source* is either the
-// running app, or a Kafka client in this process.
-import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+// Gets the data for the `explain` command: the history of one record, and its way through downstream topics.
 import { streamEmitted } from '../../../base/calls/emitted.ts'
 import { parseInput } from '../../../base/calls/parse-input.ts'
 import { searchCalls } from '../../../contract/calls/search.ts'
 import type { InputOf } from '../../../contract/contract.ts'
 import type { Downstream } from '../../../contract/views/downstream.ts'
 import type { RecordHistory } from '../../../contract/views/record-history.ts'
-import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import type { EvidenceSources } from '../../../monitoring/record-history/collect-at-position.ts'
 import { addStillHere } from '../../../monitoring/record-history/still-here.ts'
 import { collectEvidence } from '../../../monitoring/record-history/collect-evidence.ts'
 import { buildRecordHistory } from '../../../monitoring/record-history/build-history.ts'
 import { scan } from '../../../records/search/scan-loop.ts'
 import { findDeadLetters } from '../../../transfer/dead-letters/find-dead-letters.ts'
-import type { RunningCluster } from '../../connection/running-cluster.ts'
+import type { CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster } from '../../connection/open-cluster.ts'
+import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { parseSelection } from './selection-options.ts'
+import { parseSelection, selectDecoding, toDecoderInput } from './selection-options.ts'
 
 type ExplainInput = InputOf<'records.explain'>
 
@@ -41,20 +40,39 @@ export function parseRecordChoice({ partition, offset, leaderEpoch, key, query }
   throw new UsageFailure('name the record with a key or a query, or else with a partition and an offset')
 }
 
-interface HistoryRequest extends Pick<ExplainInput, 'topic' | 'record'> {
-  readonly keyDecoder: string | undefined
-  readonly valueDecoder: string | undefined
+type HistoryRequest = Pick<ExplainInput, 'topic' | 'record'>
+
+/** A running app also knows the requests of the clients, and the stalls of the groups. `app` is the one that has built the history. */
+export async function readHistory(
+  cluster: CommandCluster,
+  request: HistoryRequest,
+): Promise<{ readonly history: RecordHistory; readonly app?: AppCalls }> {
+  const { given, io } = cluster.context
+  const { isPlainAddress, host } = cluster.resolved
+  // The brokers must admit the command itself before their app reads a record for it.
+  if (isPlainAddress && host !== undefined) await cluster.connect({ topics: [request.topic] })
+  const { explainer } = await cluster.resolve()
+  if (explainer !== undefined) {
+    const app = connectToApp(explainer)
+    const input = { ...request, ...toDecoderInput(given), connection: app.connection }
+    try {
+      return { history: await app.call('records.explain', input, { signal: io.signal }), app }
+    } catch (error) {
+      // A proxy, or an app of another version, may lack this call.
+      if (explainer.app.version === io.version) throw error
+    }
+  }
+  return { history: await buildHistoryFromLog(cluster, request) }
 }
 
-type HistorySource = { readonly app: RunningCluster } | { readonly client: KafkaClient; readonly decoding: Decoding }
-
-/** The running app also knows the requests of the clients. Without it, this process reads the log and the committed offsets. */
-export async function readHistory(request: HistoryRequest, source: HistorySource, signal: AbortSignal): Promise<RecordHistory> {
-  if ('app' in source)
-    return await source.app.call('records.explain', { ...request, connection: 'local' } as ExplainInput, { signal })
+/** Reads the log and the committed offsets in this process. */
+async function buildHistoryFromLog(cluster: CommandCluster, request: HistoryRequest): Promise<RecordHistory> {
+  const { given, io } = cluster.context
+  const { signal } = io
+  const source = await openCluster(cluster, [request.topic])
   const { client } = source
-  const input = { connection: 'local', topic: request.topic, record: request.record }
-  const parsedInput = parseInput(searchCalls['records.explain'].input, input)
+  const decoding = selectDecoding(given, source, request.topic)
+  const parsedInput = parseInput(searchCalls['records.explain'].input, { ...request, connection: 'local' })
   // The evidence is all that the cluster can tell about the record. To collect it, the topic may have to be scanned, and all topics
   // (`refresh(null)`) are considered in the search for its dead-letter records. `streamEmitted` turns a callback into an async iterable.
   const sources: EvidenceSources = {
@@ -62,7 +80,7 @@ export async function readHistory(request: HistoryRequest, source: HistorySource
     signal,
     nowMs: Date.now,
     scan: (scanRequest, callSignal) =>
-      streamEmitted(callSignal, (emit, runSignal) => scan({ ...source, request: scanRequest, signal: runSignal, emit })),
+      streamEmitted(callSignal, (emit, runSignal) => scan({ client, decoding, request: scanRequest, signal: runSignal, emit })),
     findDeadLetters: async (record, callSignal) =>
       findDeadLetters(client, await client.refresh(null, { signal: callSignal }), record, callSignal),
   }
@@ -77,12 +95,12 @@ export async function readHistory(request: HistoryRequest, source: HistorySource
 export const readDownstream = (
   history: RecordHistory,
   link: string | undefined,
-  source: HistorySource,
+  app: AppCalls | undefined,
   signal: AbortSignal,
 ): Promise<Downstream> =>
   followIfReadable(history, async position =>
-    'app' in source
-      ? await source.app.call('trace.downstream', { connection: 'local', topic: history.topic, ...position, link }, { signal })
+    app !== undefined
+      ? await app.call('trace.downstream', { connection: app.connection, topic: history.topic, ...position, link }, { signal })
       : createEmptyResult('On this cluster, it is not known which topics its consumers produce to.'),
   )
 

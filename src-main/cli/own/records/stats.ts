@@ -13,27 +13,18 @@ import {
   listNotes,
 } from '../../../shared/wording/stats-text.ts'
 import type { FieldStats, Grouping } from '../../../contract/views/stats.ts'
-import { runningCluster } from '../../connection/running-cluster.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
 import { widthOf } from '../../shell/columns.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { defineCommand, type CommandContext } from '../../shell/command.ts'
+import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
-import { findBrowseRegistry, findRegistryFromOption } from '../../connection/command-registry.ts'
-import { commandDecoders, describeHint, schemaOptions } from './command-decoding.ts'
-import {
-  type ReadStats,
-  readStats,
-  readTopicSetStats,
-  type StatsRequest,
-  readStatsUntilInterrupted,
-  usesRunningApp,
-} from './read-stats.ts'
-import { parseSelection, selectDecoding, selectionOptions } from './selection-options.ts'
+import { describeHint, schemaOptions } from './command-decoding.ts'
+import { openStats, readStatsUntilInterrupted } from './read-stats.ts'
+import { parseSelection, printNotes, selectionOptions } from './selection-options.ts'
 import { listGaps, toSentence } from '../../../contract/coverage.ts'
-import { assertAppliesToSet, connectToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
-import type { TopicSet } from '../../../contract/topic-set.ts'
+import { assertAppliesToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
 
 const options = {
   field: text('FIELD', 'city, lines[*].sku, key, header.NAME, [topic], partition or size'),
@@ -55,9 +46,9 @@ export const stats = defineCommand({
     const { field, by, latest, top } = given
     const target = parseTopicOrSet(context)
     if (field === undefined) throw new UsageFailure('name a field, such as --field value.city')
-    const request = { field, by, latest, top, ...parseSelection(given) }
-    const read =
-      typeof target === 'string' ? await openTopic(context, target, request) : await openTopicSet(context, target, request)
+    const request = { field, by, latest, top, ...parseSelection(given, { onNote: printNotes(io) }) }
+    if (typeof target !== 'string') assertAppliesToSet(request)
+    const read = await openStats(await CommandCluster.find(context), target, request)
     const printer = createProgressPrinter(context)
     const { formatHint, ...result } = await readStatsUntilInterrupted(read, io.signal, ({ progress, recordsRead }) =>
       printer.report(() => `${formatProgressPercent(progress)}: ${plural(recordsRead, 'record')} read`),
@@ -70,44 +61,6 @@ export const stats = defineCommand({
     if (result.state === 'incomplete') throw new CommandFailure(`the statistics are incomplete: ${result.problem}`)
   },
 })
-
-type Context = CommandContext<typeof options>
-type Request = Pick<StatsRequest, 'field' | 'by' | 'latest' | 'top'> & ReturnType<typeof parseSelection>
-
-async function openTopic(context: Context, topic: string, request: Request): Promise<ReadStats> {
-  const { given, io } = context
-  const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
-  const source = await openSource(context, topic)
-  return onProgress => readStats({ topic, ...request, ...decoders }, source, io.signal, onProgress)
-}
-
-/** Uses the app's schemas whenever the app would read a single topic. */
-async function openTopicSet(context: Context, set: TopicSet, request: Request): Promise<ReadStats> {
-  const { given, io } = context
-  assertAppliesToSet(request)
-  const { readAppSchemas } = await import('./browse-view.ts')
-  const decoders = usesRunningApp(given)
-    ? commandDecoders(given, io, await findBrowseRegistry(context), await readAppSchemas(io))
-    : commandDecoders(given, io, await findRegistryFromOption(context))
-  const createDecoding = (topic: string) => selectDecoding(given, decoders, { topic, client: () => client })
-  // An invalid decoder fails before connecting.
-  createDecoding('')
-  const { client, topics } = await connectToSet(context, set)
-  const { partitions: _partitions, untilOffset: _untilOffset, ...input } = request
-  const source = { client, createDecoding, signal: io.signal, threads: io.scanThreads }
-  return onProgress => readTopicSetStats({ ...input, topics }, source, onProgress)
-}
-
-/** Returns either the running app, which computes the statistics itself, or a client and a decoding for computing them here. */
-async function openSource(context: Context, topic: string) {
-  const { given, io } = context
-  if (usesRunningApp(given)) return { app: await runningCluster(context) }
-  const decoders = commandDecoders(given, io, await findRegistryFromOption(context))
-  // The decoder options are validated before connecting. The decoding calls `client()` only later, while records are read.
-  const decoding = selectDecoding(given, decoders, { topic, client: () => client })
-  const client = await context.connect({ topics: [topic] })
-  return { client, decoding, threads: io.scanThreads }
-}
 
 /** Returns the lines of the report: a title, figures such as the sum and the mean, a table of values or groups, and notes. */
 function formatStats(result: FieldStats): string[] {

@@ -1,14 +1,17 @@
 // The options with which `browse` and `stats` read several topics.
-import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
 import type { TopicSet } from '../../../contract/topic-set.ts'
 import type { RecordSelection } from '../../../records/search/record-selection.ts'
-import { listTopicsInSet } from '../../../records/topic-set/list-topics.ts'
+import { listTopicsInSet, selectTopicsInSet } from '../../../records/topic-set/list-topics.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
+import type { CommandCluster } from '../../connection/command-cluster.ts'
+import { type OpenCluster, openCluster } from '../../connection/open-cluster.ts'
+import type { AppCalls } from '../../connection/running-cluster.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, repeatableOption, text } from '../../shell/options.ts'
 import { topicMatcher } from '../../shell/topic-pattern.ts'
-import { parseTopic, parseTopics } from './selection-options.ts'
+import { parseTopics, toDecoderInput } from './selection-options.ts'
 
 export const topicSetOptions = {
   topic: repeatableOption('TOPIC', 'the topic, or several separated by commas; can also be given without --topic'),
@@ -16,19 +19,12 @@ export const topicSetOptions = {
   'all-topics': flag('all topics, except internal ones'),
 }
 
-type Context = Pick<CommandContext<typeof topicSetOptions>, 'given' | 'rest' | 'io' | 'connect'>
+type Context = Pick<CommandContext<typeof topicSetOptions>, 'given' | 'rest'>
 
 /** Returns the name of a single topic, or a set. A pattern is always a set, so that its output doesn't depend on the cluster. */
 export function parseTopicOrSet(context: Context, fallback?: string | TopicSet): string | TopicSet {
   const { include, 'all-topics': isAll } = context.given
-  // A second argument stays an error, because it is usually the rest of an unquoted query.
-  const names =
-    parseTopics(context).length === 0
-      ? []
-      : parseTopic(context, ', or several separated by commas, as in orders,payments')
-          .split(',')
-          .map(it => it.trim())
-  if (names.length > 1 && names.includes('')) throw new UsageFailure('the list of topics has an empty name')
+  const names = parseTopics(context)
   if ([names.length > 0, include !== undefined, isAll].filter(Boolean).length > 1)
     throw new UsageFailure('give only one of topic names, --include and --all-topics')
   if (isAll) return { kind: 'all' }
@@ -51,10 +47,22 @@ export function assertAppliesToSet({ start, partitions }: Pick<RecordSelection, 
 }
 
 /** Connects, and replaces the set with the names of its topics. Fails if it has none. */
-export async function connectToSet(context: Context, set: TopicSet): Promise<{ client: KafkaClient; topics: TopicSet }> {
-  const client = await context.connect({ topics: set.kind === 'names' ? [...new Set(set.names)] : [] })
-  const names = await listTopicsInSet(client, set, context.io.signal)
-  if (names.length > 0) return { client, topics: { kind: 'names', names } }
+export async function openTopicSet(cluster: CommandCluster, set: TopicSet): Promise<OpenCluster & { readonly topics: TopicSet }> {
+  const source = await openCluster(cluster, set.kind === 'names' ? [...new Set(set.names)] : [])
+  const names = requireTopics(await listTopicsInSet(source.client, set, cluster.context.io.signal), set)
+  return { ...source, topics: { kind: 'names', names } }
+}
+
+/** The same for a set that the app reads. Its calls take the decoders for each topic. */
+export async function listDecodersOfSet(app: AppCalls, set: TopicSet, given: Parameters<typeof toDecoderInput>[0]) {
+  const fetchTopics = async () =>
+    (await app.call('topics.names', { connection: app.connection })).map(name => ({ name, isInternal: isInternalTopic(name) }))
+  const names = requireTopics(await selectTopicsInSet(set, fetchTopics), set)
+  return { topics: { kind: 'names', names } as const, decoders: names.map(topic => ({ topic, ...toDecoderInput(given) })) }
+}
+
+function requireTopics(names: string[], set: TopicSet): string[] {
+  if (names.length > 0) return names
   if (set.kind !== 'pattern') throw new CommandFailure('the cluster has no topics, apart from internal ones')
   throw new CommandFailure(
     withoutControls(`no topic matches ${set.pattern}; a pattern must match the whole name, as in orders.*`),

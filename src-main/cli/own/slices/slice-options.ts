@@ -6,7 +6,7 @@ import { maskOptions } from '../masking/mask-options.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { inGroup, flag, text, repeatableOption } from '../../shell/options.ts'
-import { parseRate, parseSelection, parseTopics, selectionOptions } from '../records/selection-options.ts'
+import { parseRate, parseSelection, parseTopics, printNotes, selectionOptions } from '../records/selection-options.ts'
 
 export const sliceOptions = {
   ...inGroup('other sources', {
@@ -53,7 +53,7 @@ export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const takesAllGroups = given['all-groups'] || (readsSnapshot && takesAllTopics && !hasNamedGroups)
   return {
     topics: takesAllTopics ? null : topics.map(requireValidName),
-    ...parseSelection(given),
+    ...parseSelection(given, { onNote: printNotes(context.io) }),
     groups: takesAllGroups ? null : [...given.group],
     ...parseRate(given.rate, 'bytes'),
   }

@@ -13,12 +13,13 @@ import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { parseLocalNames, sliceOptions, parseSliceRequest, type SliceCommand } from './slice-options.ts'
-import { commandDecoders } from '../records/command-decoding.ts'
+import type { CommandDecoders } from '../records/command-decoding.ts'
 import { selectDecoding } from '../records/selection-options.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { findDamageOfDirectory, snapshotFolder } from '../../../local-cluster/snapshots/snapshot-check.ts'
-import { findSourceRegistry, findRegistryFromOption } from '../../connection/command-registry.ts'
+import { CommandCluster } from '../../connection/command-cluster.ts'
+import { openCluster, openWithoutCluster } from '../../connection/open-cluster.ts'
 import { clusterFolder } from '../../connection/default-folder.ts'
 import { importSliceLocally } from './local-import.ts'
 import { createSliceProgressListener, formatSliceReport, toSliceFailure } from './slice-output.ts'
@@ -40,6 +41,8 @@ export const slice = defineCommand({
   },
 })
 
+type DecodedSource = SliceSource & { readonly decoders: CommandDecoders }
+
 async function runSlice(context: SliceCommand, masking: Masking | undefined): Promise<SliceReport> {
   const { given } = context
   const request = parseSliceRequest(context)
@@ -57,12 +60,11 @@ async function runSlice(context: SliceCommand, masking: Masking | undefined): Pr
 /** Returns the callbacks with which `writeSlice` reports its progress, and masks and decodes the records that it takes from the source. */
 function createTakeOptions(
   context: SliceCommand,
-  source: SliceSource,
+  source: DecodedSource,
   { masking, hasFilter }: { readonly masking: Masking | undefined; readonly hasFilter: boolean },
 ): TakeOptions {
   const { given, io } = context
-  const decoders = commandDecoders(given, io, source.registry)
-  const findDecoding = (topic: string) => selectDecoding(given, decoders, { topic, client: () => source.client })
+  const findDecoding = (topic: string) => selectDecoding(given, source, topic)
   return {
     signal: io.signal,
     onProgress: createSliceProgressListener(context),
@@ -85,35 +87,33 @@ async function createMask(context: SliceCommand, source: SliceSource, masking: M
 }
 
 /** Opens the cluster, directory or snapshot that the options name, and keeps it open while `use` is running. */
-async function withSource<T>(context: SliceCommand, use: (source: SliceSource) => Promise<T>): Promise<T> {
+async function withSource<T>(context: SliceCommand, use: (source: DecodedSource) => Promise<T>): Promise<T> {
   const { given, io } = context
   const { directory, snapshot } = given
   const clusterOption = given.connection ?? given['bootstrap-server'] ?? given['command-config']
   const sourceCount = [clusterOption, directory, snapshot].filter(it => it !== undefined).length
   if (sourceCount > 1)
     throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
-  const readsFiles = directory !== undefined || snapshot !== undefined
-  const registry = readsFiles ? await findRegistryFromOption(context) : await findSourceRegistry(context)
   if (directory !== undefined) {
     const path = resolve(directory)
     const damage = findDamageOfDirectory(path)
     if (damage !== undefined) throw new CommandFailure(damage)
-    return await withDirectory(path, { name: basename(path), registry }, use)
+    return await withDirectory(path, { name: basename(path), ...(await openWithoutCluster(context)) }, use)
   }
   if (snapshot !== undefined) {
     const path = snapshotFolder(given.data ?? clusterFolder(io), snapshot)
-    return await withDirectory(path, { name: `snapshot ${snapshot}`, registry }, use)
+    return await withDirectory(path, { name: `snapshot ${snapshot}`, ...(await openWithoutCluster(context)) }, use)
   }
-  const client = await context.connect()
+  const { client, registry, decoders } = await openCluster(await CommandCluster.find(context))
   const [firstAddress = ''] = client.settings.bootstrap.map(({ host, port }) => `${host}:${port}`)
-  return await use({ name: given.connection ?? firstAddress, client, registry, directory: null })
+  return await use({ name: given.connection ?? firstAddress, client, registry, decoders, directory: null })
 }
 
 /** Reads a log directory through an ordinary Kafka client, whose network is replaced by one that responds from the files. */
 async function withDirectory<T>(
   directory: string,
-  nameAndRegistry: Pick<SliceSource, 'name' | 'registry'>,
-  use: (source: SliceSource) => Promise<T>,
+  source: Pick<DecodedSource, 'name' | 'registry' | 'decoders'>,
+  use: (source: DecodedSource) => Promise<T>,
 ): Promise<T> {
   // These modules are large and rarely needed, so they are imported on demand.
   const [{ createDirectoryNetwork }, { directoryEndpoint }, { LogDirectoryError }] = await Promise.all([
@@ -129,7 +129,7 @@ async function withDirectory<T>(
   }
   try {
     const client = createClient(options, { ...env, network: createDirectoryNetwork(directory, env) })
-    return await use({ ...nameAndRegistry, client, directory }).finally(() => client.close())
+    return await use({ ...source, client, directory }).finally(() => client.close())
   } catch (error) {
     throw error instanceof LogDirectoryError ? new CommandFailure(error.message) : error
   }

@@ -43,17 +43,19 @@ function reportMissingSwitch(draft: RecognizedSettings, hints: readonly Setting[
 const hasTlsSettings = ({ security, trustStore, caFile }: RecognizedSettings): boolean =>
   [security.caPem, security.certificatePem, security.verify, trustStore.path, caFile.path].some(it => it !== undefined)
 
-/**
- * Sets the protocol from the TLS and SASL switches, unless the text names one. Credentials with neither a protocol nor a switch are
- * reported as a problem, because Kafka's clients would ignore them.
- */
+/** Sets the protocol from the TLS and SASL switches, unless the text names one. */
 export function inferProtocol(draft: RecognizedSettings): void {
-  const { security, problems } = draft
+  const { security } = draft
   if (security.protocol !== undefined) return
   const transport = inferTransport(draft)
   if (transport !== undefined) security.protocol = usesSasl(draft) ? `sasl-${transport}` : transport
-  else if (hasCredentials(draft) || security.mechanism === 'GSSAPI')
-    problems.push('There are credentials, but no security.protocol that uses them: choose the protocol below.')
+}
+
+/** Kafka's clients would ignore credentials that have no protocol. */
+export function reportUnusedCredentials(draft: RecognizedSettings, advice: string): void {
+  const { security, problems } = draft
+  if (security.protocol === undefined && (hasCredentials(draft) || security.mechanism === 'GSSAPI'))
+    problems.push(`There are credentials, but no security.protocol that uses them: ${advice}.`)
 }
 
 /** Returns undefined if the switches do not decide whether to use TLS. */
@@ -75,7 +77,7 @@ const hasCredentials = ({ security, secrets }: RecognizedSettings): boolean =>
 /** Returns a problem for TLS settings without a protocol, which would silently result in an unencrypted connection. */
 export function findUnusedTls(draft: RecognizedSettings): readonly string[] {
   const { bootstrap, security } = draft
-  // With a user name, `inferProtocol` has already reported the missing protocol.
+  // With a user name, `reportUnusedCredentials` has already reported the missing protocol.
   const hasNoProtocolOrUser = security.protocol === undefined && security.username === undefined
   return hasTlsSettings(draft) && bootstrap !== undefined && hasNoProtocolOrUser
     ? ['There are TLS settings, but no security.protocol that uses them: choose the protocol below.']

@@ -417,6 +417,6 @@ it.each([
 
 it("reads a command's file as properties if it is not valid YAML", async () => {
   const text = 'kafka:\n\tsecurity.protocol: SSL\n'
-  const file = await readConnection(text, () => Promise.reject(new Error('no file')), undefined, true)
+  const file = await readConnection(text, () => Promise.reject(new Error('no file')), undefined, { hasSaslProtocol: false })
   expect(file).toMatchObject({ security: { protocol: 'tls' }, problems: [] })
 })

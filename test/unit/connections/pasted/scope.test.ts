@@ -6,7 +6,7 @@ import type { PastedConnection } from '../../../../src-main/contract/views/paste
 
 const noFiles = () => Promise.reject(badInput('no files here'))
 const paste = (text: string, chosen?: string) => readConnection(text, noFiles, chosen)
-const readCommandConfig = (text: string) => readConnection(text, noFiles, undefined, true)
+const readCommandConfig = (text: string) => readConnection(text, noFiles, undefined, { hasSaslProtocol: false })
 const resultOf = ({ bootstrap, security, secrets, registry, problems, clusters }: PastedConnection) => ({
   bootstrap,
   security,

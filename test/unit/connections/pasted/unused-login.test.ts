@@ -46,7 +46,7 @@ describe('a pasted login', () => {
   })
 
   it("does not stop a command with a name that Kafka's tools ignore", async () => {
-    const read = await readConnection('bootstrap.servers=b:1\nsasl.passwd=s3cret', noFiles, undefined, true)
+    const read = await readConnection('bootstrap.servers=b:1\nsasl.passwd=s3cret', noFiles, undefined, { hasSaslProtocol: false })
     expect(read).toMatchObject({ problems: [], warnings: [expect.stringMatching(/^sasl\.passwd \(line 2\) was not understood/)] })
   })
 })
@@ -79,7 +79,12 @@ it('never repeats a password in the preview or a message', async () => {
     const property = fc.asyncProperty(context, password, fc.boolean(), async (before, secret, isFile) => {
       // Without a label, nothing tells such a password from a setting.
       fc.pre(!carry(secret).endsWith('is\nCanary7=x'))
-      const read = await readConnection(before + carry(secret), noFiles, undefined, isFile)
+      const read = await readConnection(
+        before + carry(secret),
+        noFiles,
+        undefined,
+        isFile ? { hasSaslProtocol: false } : undefined,
+      )
       const { sources, problems, warnings, unknown, outOfScope, withoutEffect, clusters } = read
       expect(JSON.stringify([sources, problems, warnings, unknown, outOfScope, withoutEffect, clusters])).not.toMatch(/canary/i)
     })

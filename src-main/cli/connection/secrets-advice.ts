@@ -1,0 +1,41 @@
+// A command's own process cannot read the app's keychain. These texts say what helps instead.
+import { ConnectFailure } from '../shell/failure.ts'
+import type { CommandCluster } from './command-cluster.ts'
+import type { SecretsProblem } from './resolve-cluster.ts'
+
+type AdvisedCluster = Pick<CommandCluster, 'saved' | 'resolved' | 'configFlag'>
+
+/** A saved connection needs a secret that the command has not been given. */
+export class MissingSecretFailure extends ConnectFailure {
+  /** For example, `the connection staging needs a user and a password`. */
+  readonly need: string
+
+  constructor(need: string) {
+    super(`${need}. This command cannot read the app's keychain, so pass the login with --command-config FILE`)
+    this.need = need
+  }
+}
+
+const appAdvice: Readonly<Record<SecretsProblem, string>> = {
+  'app-closed': 'Only the running app can use saved passwords. Start the app',
+  'other-version': 'Only the running app can use saved passwords, and it has another version. Restart the app',
+  'own-settings':
+    'The app uses saved passwords only if no option or variable changes the address, login, tunnel, registry or decoders. Leave those out',
+  'not-stored': 'The running app has no saved password for it. Enter it in the settings of the connection',
+}
+
+export function describeSecretsAdvice({ resolved: { secretsProblem }, configFlag }: AdvisedCluster): string {
+  if (secretsProblem !== undefined) return `${appAdvice[secretsProblem]}, or pass the login with ${configFlag} FILE`
+  return `The app cannot run this command with these options and clusters, so pass the login with ${configFlag} FILE`
+}
+
+/** Adds the advice to a failure that is, or may be, due to a secret in the keychain. */
+export function adviseOnSecrets(failure: ConnectFailure, cluster: AdvisedCluster): ConnectFailure {
+  if (failure instanceof MissingSecretFailure) return new ConnectFailure(`${failure.need}. ${describeSecretsAdvice(cluster)}`)
+  const { saved, resolved } = cluster
+  // Only the keychain knows whether these have a key, a password or a passphrase.
+  const mayHaveSecrets = Boolean(saved?.security?.certificatePem ?? saved?.route)
+  const { secretsProblem } = resolved
+  if (!mayHaveSecrets || (secretsProblem !== 'app-closed' && secretsProblem !== 'other-version')) return failure
+  return new ConnectFailure(failure.message, undefined, [`${appAdvice[secretsProblem]} if the connection has one.`])
+}
