@@ -99,14 +99,13 @@ describe('MCP', () => {
     partition: 0,
     offset: 0,
     since: '1m',
-    to: 'earliest',
   }
   const optionalArguments: Readonly<Record<string, object>> = {
     read_records: { topic: 'agent' },
     explain_record: { partition: 0, offset: 0 },
     compare_topics: { link: 'total' },
     produce: { value: 'x' },
-    reset_group_offsets: { execute: true },
+    reset_group_offsets: { to: 'earliest', execute: true },
   }
 
   async function callEveryTool(agent: Agent) {

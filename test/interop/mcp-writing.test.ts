@@ -215,6 +215,40 @@ async function startOwnAgent(options: readonly string[]): Promise<Agent> {
   return agent
 }
 
+it('previews the skip of a record while the group has a member, and applies it once the member has stopped', async () => {
+  const agent = await startOwnAgent([])
+  const [topic, group] = ['poisoned', 'stuck']
+  await agent.call('create_topic', { topic, partitions: 2 })
+  for (const partition of [0, 0, 1, 1, 1]) await agent.call('produce', { topic, partition, value: 'a' })
+  await commitOffsets(
+    kafka,
+    group,
+    topic,
+    [0, 1].map(partition => ({ partition, offset: '1' })),
+  )
+  const readOffsets = async () => (await agent.call('reset_group_offsets', { group, topic, to: 'latest' })).plan
+  const consumer = quickConsumer(kafka, group)
+  onTestFinished(() => consumer.disconnect())
+  await consumer.subscribe({ topic })
+  await consumer.run({ autoCommit: false, eachMessage: () => Promise.resolve() })
+  const skip = (more: object = {}) => agent.call('reset_group_offsets', { group, topic, partition: 1, offset: 2, ...more })
+  const planned = {
+    plan: [{ topic, partition: 1, before: 1, offset: 2 }],
+    effects: [{ text: expect.stringContaining('skip up to 1 record') }],
+  }
+
+  expect(await skip()).toMatchObject({ ...planned, committed: false, blocked: expect.stringContaining('stop before execute') })
+  expect(await skip({ execute: true })).toEqual(failure(/has members/))
+  expect(await skip({ partition: 2 })).toEqual(failure(/poisoned has no partition 2/))
+  await consumer.disconnect()
+  expect(await skip({ offset: 4, execute: true })).toEqual(failure(/past the end of poisoned-1/))
+  expect(await readOffsets()).toMatchObject([{ before: 1 }, { before: 1 }])
+
+  expect(await skip()).not.toHaveProperty('blocked')
+  expect(await skip({ execute: true })).toMatchObject({ ...planned, committed: true })
+  expect(await readOffsets()).toMatchObject([{ before: 1 }, { before: 2 }])
+})
+
 it('writes no text while the registry is down, except to a topic whose records are text', async () => {
   const registry = await mockRegistry()
   await registry.close()

@@ -5,9 +5,8 @@ import type { InputOf } from '../../contract/contract.ts'
 import { partitionerChoice } from '../../contract/partitioners.ts'
 import type { PlannedPart, ProduceProgress } from '../../contract/views/records.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'
-import { parseResetTimestamp } from '../kafka/groups/reset-target.ts'
-import { parseSelection } from '../own/records/selection-options.ts'
 import { CommandFailure } from '../shell/failure.ts'
+import { resetOffsets } from './mcp-reset.ts'
 import { tool, type Tool, truncateForResponse } from './mcp-tool.ts'
 
 const generatedRecordsMax = 1_000
@@ -158,72 +157,5 @@ const createTopic = tool({
     }
   },
 })
-
-const resetOffsets = tool({
-  name: 'reset_group_offsets',
-  title: 'Reset a group’s offsets',
-  description:
-    'Plans new offsets for a group without members. Nothing is committed unless `execute` is true: show the plan and its effects to the user first. The user can undo a reset in the app’s audit log.',
-  input: {
-    group: z.string(),
-    topic: z.string(),
-    to: z
-      .string()
-      .describe('earliest, latest, a relative time such as -2h, or a time such as 2026-01-31T08:00:00.000 (UTC by default)'),
-    execute: z.boolean().default(false),
-  },
-  output: {
-    group: z.string(),
-    committed: z.boolean(),
-    warnings: z.array(z.string()),
-    effects: z.array(z.looseObject({ text: z.string() })),
-    undo: z.looseObject({ kind: z.string() }),
-    plan: z.array(z.looseObject({ topic: z.string(), partition: z.number(), before: z.number(), offset: z.number() })),
-  },
-  effect: 'replaces',
-  async run({ group, topic, to, execute }, cluster) {
-    const target = parseResetTarget(to)
-    const { rows, blocked } = await cluster.call('groups.planReset', { group, target, scope: [{ topic, partitions: null }] })
-    if (blocked !== null) throw new CommandFailure(`group ${group} has members: ${blocked}`)
-    const moves = rows.map(row => ({ topic, partition: row.partition, from: row.from, to: row.to }))
-    const change = { kind: 'groups.applyReset', group, moves } as const
-    const plan = await cluster.call('changes.plan', { change })
-    if (plan.blocked !== null) throw new CommandFailure(plan.blocked)
-    const isNewGroup = rows.every(row => row.from === null) && (await isGroupMissing(cluster, group))
-    if (execute) {
-      const result = await cluster.call('changes.apply', { change, fingerprint: plan.fingerprint })
-      if (result.outcome === 'stale')
-        throw new CommandFailure('the group has changed meanwhile, so nothing was committed: plan again')
-      if (result.outcome === 'cancelled') throw new CommandFailure('the reset was cancelled, and may be incomplete')
-      if (result.outcome === 'unconfirmed') throw new CommandFailure(`the reset may be incomplete: ${result.problems.join(' ')}`)
-    }
-    const undo = plan.undo.kind === 'possible' ? { kind: plan.undo.kind, caveat: plan.undo.caveat } : plan.undo
-    const warning = execute
-      ? `The group ${group} did not exist, so this reset has created it. Check its name.`
-      : `The group ${group} does not exist, so this reset would create it. Check its name.`
-    return {
-      about: { group, committed: execute, ...(isNewGroup && { warnings: [warning] }), effects: plan.effects, undo },
-      // As in Kafka, -1 means that the group has no committed offset.
-      rows: moves.map(move => ({ topic, partition: move.partition, before: move.from ?? -1, offset: move.to })),
-      rowsAre: 'plan',
-      link: { page: ['group', group] },
-    }
-  },
-})
-
-const relativeTimePattern = /^-|^now\b|\bago$/i
-
-/** Only relative times are parsed as in `read_records`, because an absolute time without a zone is UTC here, as in Kafka's tool. */
-function parseResetTarget(to: string): InputOf<'groups.planReset'>['target'] {
-  if (to === 'earliest' || to === 'latest') return { kind: to }
-  const start = relativeTimePattern.test(to.trim()) ? parseSelection({ from: to }).start : undefined
-  return start?.kind === 'time' ? start : { kind: 'time', timestampMs: parseResetTimestamp(to) }
-}
-
-/** False if the groups cannot all be listed. */
-async function isGroupMissing(cluster: ClusterApi, group: string): Promise<boolean> {
-  const states = await cluster.call('groups.states', {}).catch(() => undefined)
-  return states?.failedBrokerIds.length === 0 && states.groups.every(it => it.group !== group)
-}
 
 export const writingTools: readonly Tool[] = [produce, createTopic, resetOffsets]

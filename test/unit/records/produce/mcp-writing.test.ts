@@ -5,7 +5,7 @@ import { writingTools } from '../../../../src-main/cli/mcp/mcp-writing.ts'
 const defaultResponses = {
   'records.planWrite': { key: null, value: null, partition: null, warnings: [] },
   'records.produce': { partition: 0, offset: 0 },
-  'groups.planReset': { rows: [{ partition: 0, from: null, to: 0 }], blocked: null },
+  'groups.planReset': { rows: [{ topic: 't', partition: 0, from: null, to: 5, startOffset: 5, endOffset: 9 }], blocked: null },
   'groups.states': { groups: [{ group: 'billing' }], failedBrokerIds: [] },
   'changes.plan': { blocked: null, effects: [], undo: { kind: 'none' } },
   'changes.apply': { outcome: 'done' },
@@ -44,7 +44,15 @@ it.each([
 it.each([
   ['-2h', () => Date.now() - 7_200_000],
   ['2 hours ago', () => Date.now() - 7_200_000],
+  ['-15m', () => Date.now() - 900_000],
+  ['2026-01-31 08:00', () => new Date(2026, 0, 31, 8).getTime()],
   ['2026-01-31T08:00:00.000', () => Date.UTC(2026, 0, 31, 8)],
+  ['2026-01-31T24:00', () => Date.UTC(2026, 1, 1)],
+  [' 2026-01-31T08:00', () => Date.UTC(2026, 0, 31, 8)],
+  ['2026-01-31T08:00:00.5Z', () => Date.UTC(2026, 0, 31, 8)],
+  ['2026-01-31T08:00+02', () => Date.UTC(2026, 0, 31, 6)],
+  ['2026-01-31T08:00:00-0230', () => Date.UTC(2026, 0, 31, 10, 30)],
+  ['2026-01-31T08:00:00.000+02:00', () => Date.UTC(2026, 0, 31, 6)],
 ])('resets to the time %s', async (to, getExpectedMs) => {
   const { requests } = await reset({ to })
   expect(requests['groups.planReset']).toMatchObject({
@@ -52,8 +60,23 @@ it.each([
   })
 })
 
-it.each(['-5', '-2x', '14:03'])('rejects the time %s', async to => {
+it.each(['-5', '-2x', '43', '48120', 'lastest', '2026-02-30T08:00'])('rejects the time %s', async to => {
   await expect(reset({ to })).rejects.toThrow(to)
+})
+
+it.each([
+  [{ to: undefined }, 'pass either to or offset'],
+  [{ partition: 0, offset: 5 }, 'pass either to or offset'],
+  [{ to: undefined, offset: 5 }, 'pass partition with offset'],
+  [{ to: undefined, partition: 0, offset: 4 }, 'offset 4 is before the start of t-0: pass an offset from 5 to 9'],
+  [{ to: undefined, partition: 0, offset: 10 }, 'offset 10 is past the end of t-0: pass an offset from 5 to 9'],
+])('rejects a reset with %j', async (given, message) => {
+  await expect(reset(given)).rejects.toThrow(message)
+})
+
+it.each([5, 9])('resets one partition to offset %i, at the edge of its log', async offset => {
+  const { requests } = await reset({ to: undefined, partition: 0, offset })
+  expect(requests['groups.planReset']).toMatchObject({ target: { kind: 'offset', offset }, scope: [{ partitions: [0] }] })
 })
 
 it('warns about a group only if it is known not to exist', async () => {
