@@ -13,6 +13,7 @@ import { freePortRun } from '../helpers/system/free-ports.ts'
 import { readAllRecords } from '../helpers/clients/read-records.ts'
 import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 
 interface Side {
@@ -366,5 +367,70 @@ describe('the schemas of a copy', () => {
     expect((await preview('clash')).target.exists).toBe(false)
     await copy('clash', { to, withSchemas: false })
     expect(await contentOf(target, 'clash')).toEqual(await contentOf(source, 'clash'))
+  })
+
+  describe('if the source’s registry is not known', () => {
+    let connection = ''
+    let personId = 0
+    /** A string and an int, such as an invoice's number and amount. */
+    const payload = [10, ...Buffer.from('INV-1'), 2]
+    const inHeader = (id: Uint8Array, value: Uint8Array) => ({ value, headers: [{ key: '__value_schema_id', value: id }] })
+
+    beforeAll(async () => {
+      const settings = { name: 'foreign', bootstrap: [source.bootstrap], readOnly: true, registry: null }
+      connection = (await source.bench.call('connections.add', settings)).id
+      const person = record('Person', { name: 'name', type: 'string' }, { name: 'age', type: 'int' })
+      personId = await register(target, 'people-value', person)
+    })
+
+    it.each([
+      ['prefix', () => ({ value: framed(personId, ...payload) })],
+      ['header', () => inHeader(framed(personId), Uint8Array.from(payload))],
+    ])('reject a copy whose id in a %s belongs to another topic of the target', async (name, createRecord) => {
+      const topic = `invoices-${name}`
+      await fill(topic, 1, [createRecord()])
+      const message = `the values have schema ID ${personId}, which belongs to people-value in the target’s registry`
+      expect((await copy(topic, { connection })).failure).toContain(message)
+      expect(await preview(topic, { connection })).toMatchObject({
+        problem: expect.stringMatching(`${message}.*Name the source’s schema registry.*copy without schemas`),
+        problemReason: 'SCHEMAS_UNAVAILABLE',
+        target: { exists: false },
+      })
+      await copy(topic, { connection, withSchemas: false })
+      expect(await contentOf(target, topic)).toEqual(await contentOf(source, topic))
+    })
+
+    it('let the bytes through if the clusters may share a registry', async () => {
+      await fill('prod.people', 1, [{ value: framed(personId, ...payload) }])
+      const { notes } = await copy('prod.people', { connection })
+      expect(notes?.join()).toContain('the source’s schema registry is not known')
+      expect(await contentOf(target, 'prod.people')).toEqual(await contentOf(source, 'prod.people'))
+    })
+
+    it('let numbers, GUIDs, unknown ids and records that do not decode through', async () => {
+      const textId = await register(target, 'cities-key', 'string')
+      const guid = withGuid(await newest(target, 'people-value'))
+      await fill('harmless', 1, [
+        // These 64-bit numbers are also valid for their schemas, except for the last one.
+        { key: framed(textId, 4, 65, 65), value: framed(personId, 2, 65, 2) },
+        { value: framed(personId, 5, 0, 0) },
+        inHeader(guid, Uint8Array.from(payload)),
+        { value: framed(250, ...payload) },
+        { value: framed(personId, 99) },
+        inHeader(framed(personId), Uint8Array.of(99)),
+      ])
+      expect(await copy('harmless', { connection })).toMatchObject({ failure: undefined, records: 6 })
+    })
+
+    it('are not checked if the target’s registry is down, and a note says so', async () => {
+      const registry = await mockRegistry([], (_request, response) => Boolean(response.writeHead(503).end()))
+      const settings = { name: 'down', bootstrap: [target.bootstrap], readOnly: false, registry: { url: registry.url } }
+      const to = { connection: (await source.bench.call('connections.add', settings)).id, topic: 'unchecked' }
+      await fill('unchecked', 1, [{ value: framed(personId, ...payload) }])
+      const { notes, failure } = await copy('unchecked', { connection, to })
+      expect(failure).toBeUndefined()
+      expect(notes?.join()).toMatch(/not known whether the target’s consumers would misread.*from the target registry.*503/)
+      expect(await contentOf(target, 'unchecked')).toEqual(await contentOf(source, 'unchecked'))
+    })
   })
 })

@@ -1,9 +1,9 @@
-// Fetches and caches the schemas that the records of a copy seem to use, from the source's schema registry. A *framing* is the prefix or
+// Fetches and caches the schemas that the records of a copy seem to use, from one side's schema registry. A *framing* is the prefix or
 // header with which a serializer names the schema of a key or value, such as the bytes 00 00 00 00 07 for schema 7. Other data, such as a
 // number, can look like such a prefix by chance. So a fetched schema is only a *candidate* until a record is known to use it.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { refused } from '../../base/failures.ts'
-import { orFailure, type RegistryClient } from '../../connections/registry/client.ts'
+import { orFailure, registryClient, type RegistryClient } from '../../connections/registry/client.ts'
 import { schemaReader } from '../../connections/registry/schema-reader.ts'
 import { schemasById } from '../../connections/registry/schemas-by-id.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
@@ -13,7 +13,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import type { CopyContext } from './copy-context.ts'
 import type { TargetSchema } from './register-copied-schema.ts'
 
-/** A schema of the source's registry that the keys, or the values, seem to refer to. `part` says which of the two. */
+/** A schema of the registry that the keys, or the values, seem to refer to. `part` says which of the two. */
 export interface CandidateSchema extends SourceSchema {
   readonly part: RecordPart
   readonly schema: SlicedSchema
@@ -27,7 +27,7 @@ export interface CandidateSchema extends SourceSchema {
   inTarget?: TargetSchema | undefined
 }
 
-type SourceLookup = CandidateSchema | 'not-in-source'
+type SchemaLookup = CandidateSchema | 'not-found'
 
 /** The cache must be bounded, because numeric keys and values can look like any schema id. */
 const cachedLookupsMax = 10_000
@@ -35,15 +35,18 @@ export const copyWithoutSchemasHint = 'To copy the bytes as they are, copy witho
 
 export class CandidateSchemas {
   readonly #context: CopyContext
-  /** Null if the source has no registry. */
+  readonly #side: 'source' | 'target'
+  /** Null if no registry is known for that side. */
   readonly #registry: RegistryClient | null
-  readonly #cachedLookups = new Map<string, SourceLookup>()
+  readonly #cachedLookups = new Map<string, SchemaLookup>()
   /** The lookups for the records that are being processed. There may be more of them than the cache can hold. */
-  readonly #currentLookups = new Map<string, SourceLookup>()
+  readonly #currentLookups = new Map<string, SchemaLookup>()
 
-  constructor(context: CopyContext, registry: RegistryClient | null) {
+  constructor(context: CopyContext, side: 'source' | 'target') {
+    const { registry } = context[side]
     this.#context = context
-    this.#registry = registry
+    this.#side = side
+    this.#registry = registry && registryClient(registry)
   }
 
   /** Looks up everything in these records that looks like a schema id. Throws REFUSED if the registry fails. */
@@ -55,7 +58,7 @@ export class CandidateSchemas {
         if (framing === undefined) continue
         const key = toLookupKey(part, framing)
         if (this.#currentLookups.has(key)) continue
-        this.#currentLookups.set(key, this.#cachedLookups.get(key) ?? (await this.#fetchFromSource(framing, part)))
+        this.#currentLookups.set(key, this.#cachedLookups.get(key) ?? (await this.#fetch(framing, part)))
       }
     this.#cacheCurrentLookups()
   }
@@ -63,26 +66,26 @@ export class CandidateSchemas {
   /** Returns the candidate for a framing in the records of the latest `lookUp`, or undefined if the registry has no such schema. */
   readonly find = (framing: Framing, part: RecordPart): CandidateSchema | undefined => {
     const lookup = this.#currentLookups.get(toLookupKey(part, framing))
-    return lookup === 'not-in-source' ? undefined : lookup
+    return lookup === 'not-found' ? undefined : lookup
   }
 
   listUsed(): CandidateSchema[] {
-    return [...this.#cachedLookups.values()].filter(it => it !== 'not-in-source').filter(it => it.isUsed)
+    return [...this.#cachedLookups.values()].filter(it => it !== 'not-found').filter(it => it.isUsed)
   }
 
   /** A full cache evicts its oldest entries. The schemas are added after the unknown ids, so that those ids cannot displace them. */
   #cacheCurrentLookups(): void {
     for (const [key, lookup] of this.#currentLookups)
-      if (lookup === 'not-in-source') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
+      if (lookup === 'not-found') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
     for (const [key, lookup] of this.#currentLookups)
-      if (lookup !== 'not-in-source') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
+      if (lookup !== 'not-found') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
   }
 
-  async #fetchFromSource(framing: Framing, part: RecordPart): Promise<SourceLookup> {
+  async #fetch(framing: Framing, part: RecordPart): Promise<SchemaLookup> {
     const registry = this.#registry
     const { request, signal } = this.#context
     // Ids in the headers of Apicurio's serializers are not supported, so they are treated as unknown.
-    if (registry === null || isApicurioHeader(framing)) return 'not-in-source'
+    if (registry === null || isApicurioHeader(framing)) return 'not-found'
     // A record names its schema by an id or a GUID. The result has that schema, the schemas that it references, and its numeric id.
     const { schema: idOrGuid } = framing
     const { schemas, ids: numericIds, problems } = await schemasById(registry, [idOrGuid], signal)
@@ -90,12 +93,12 @@ export class CandidateSchemas {
     const problem = problems.find(it => !it.isMissing)?.problem
     if (problem !== undefined)
       throw refused(
-        `cannot fetch ${framing.name} from the source registry: ${problem}`,
+        `cannot fetch ${framing.name} from the ${this.#side} registry: ${problem}`,
         copyWithoutSchemasHint,
         'SCHEMAS_UNAVAILABLE',
       )
     const schema = schemas.find(it => it.id === numericIds.get(idOrGuid))
-    if (schema === undefined) return 'not-in-source'
+    if (schema === undefined) return 'not-found'
     // `built` is the parsed schema, which is needed to test whether a record really uses it. It is not tied to a subject.
     const fetchWithReferences = () => schemaReader(registry).built({ ...schema, subject: '' })
     return {

@@ -10,25 +10,27 @@ import { registryClient, type RegistryClient } from '../../connections/registry/
 import { type CandidateSchema, CandidateSchemas, copyWithoutSchemasHint } from './candidate-schemas.ts'
 import type { CopyContext } from './copy-context.ts'
 import { findOrRegisterSchema, withoutContext } from './register-copied-schema.ts'
+import { UnchangedIdCheck } from './unchanged-id-check.ts'
 
 export class CopiedSchemas {
   readonly #context: CopyContext
-  readonly #sourceRegistry: RegistryClient | null
   readonly #targetRegistry: RegistryClient | null
   readonly #candidates: CandidateSchemas
   /** Tells real schema ids from bytes that only look like one. */
   readonly #idFinder: SchemaIdFinder<CandidateSchema>
+  /** Set if only the target's registry is known, so that the ids cannot be replaced. */
+  readonly #unchangedIdCheck: UnchangedIdCheck | undefined
 
   constructor(context: CopyContext) {
     const { source, target } = context
     this.#context = context
-    this.#sourceRegistry = source.registry && registryClient(source.registry)
     this.#targetRegistry = target.registry && registryClient(target.registry)
-    this.#candidates = new CandidateSchemas(context, this.#sourceRegistry)
+    this.#candidates = new CandidateSchemas(context, 'source')
     this.#idFinder = new SchemaIdFinder(context.request.topic, this.#candidates.find)
+    this.#unchangedIdCheck = source.registry === null && target.registry !== null ? new UnchangedIdCheck(context) : undefined
   }
 
-  /** Collects the schemas of these records for `register`. */
+  /** Collects the schemas of these records for `register`. Throws REFUSED. */
   async collect(records: readonly LogRecord[]): Promise<void> {
     await this.#findSchemaIds(records)
   }
@@ -63,14 +65,16 @@ export class CopiedSchemas {
   /** Warnings about the records seen so far. */
   notes(): string[] {
     const { hasRejected: hasDoubtfulIds } = this.#idFinder
-    if (!hasDoubtfulIds) return []
-    const reason = this.#sourceRegistry === null ? 'the source has no schema registry' : 'no schema of the source fits them'
-    return [`Some records seem to have a schema ID, but ${reason}. Their bytes are copied unchanged.`]
+    const reason =
+      this.#context.source.registry === null ? 'the source’s schema registry is not known' : 'no schema of the source fits them'
+    const doubtfulIdsNote = `Some records seem to have a schema ID, but ${reason}. Their bytes are copied unchanged.`
+    return [...(hasDoubtfulIds ? [doubtfulIdsNote] : []), ...(this.#unchangedIdCheck?.notes() ?? [])]
   }
 
   /** Returns the real schema ids in each record, and marks their schemas as used. The `source` of an id is its candidate. */
   async #findSchemaIds(records: readonly LogRecord[]): Promise<SchemaId<CandidateSchema>[][]> {
     if (!this.#context.request.withSchemas) return []
+    await this.#unchangedIdCheck?.assertNotMisread(records)
     await this.#candidates.lookUp(records)
     // The finder judges each record with the help of the others, so it observes all of them first.
     for (const record of records) this.#idFinder.observe(record)

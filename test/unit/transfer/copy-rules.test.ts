@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { CopyPosition } from '../../../src-main/contract/views/copy.ts'
 import { advancePosition, withArrivedRecords } from '../../../src-main/transfer/copy/copy-position.ts'
 import { targetSubject } from '../../../src-main/transfer/copy/copied-schemas.ts'
+import { belongsToOtherTopics } from '../../../src-main/transfer/copy/unchanged-id-check.ts'
 
 describe('the subject of a copied schema', () => {
   it.each([
@@ -15,6 +16,21 @@ describe('the subject of a copied schema', () => {
     [['shop.Order'], 'shop.Order'],
   ])('%j becomes %s', (subjects, expected) => expect(targetSubject(subjects, 'value', 'orders', 'again')).toBe(expected))
 })
+
+it.each([
+  [['people-value'], true],
+  [['people-key', ':.shop:users-value'], true],
+  [['orders-eu-value'], true],
+  [['orders-value'], false],
+  [[':.shop:orders-key'], false],
+  [['archive-value'], false],
+  [['people-value', 'orders-value'], false],
+  [['people-value', 'shop.Order'], false],
+  [['people-shop.Person'], false],
+  [[], false],
+])('in a copy from prod.orders to archive.DLT, the subjects %j belong to other topics: %s', (subjects, expected) =>
+  expect(belongsToOtherTopics(subjects, ['prod.orders', 'archive.DLT'])).toBe(expected),
+)
 
 describe('the position of a copy', () => {
   const partitions = [10, 0].map((records, partition) => ({ partition, records, sum: 0, unsureAfter: 0 }))
