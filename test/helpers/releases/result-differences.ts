@@ -11,6 +11,16 @@ const since030 = (change: string): string => `17112001 ${change}, and has been p
 const restored = 'The release rejected what 717a54b6 had accepted.'
 
 const appliedAfterAppend = { status: null, error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', hits: 1, appended: 1 }
+const bothTopics = (reason: string): Record<string, Difference> => ({
+  'browse with two topics': {
+    now: {
+      status: 0,
+      stdout: '2026-01-01T00:00:00.039Z  orders  1:8  A-19  {"customerId":"C-105103","customerName":"Ada C-105103"}\n',
+    },
+    reason,
+  },
+})
+const acceptedTopics = bothTopics('The release rejected a list of topics that slice and compare accepted.')
 const allJoined: Difference = { now: { byId: 20, byName: 20, originals: 0 }, reason: 'The release lost the joins silently.' }
 
 /**
@@ -23,7 +33,7 @@ export const resultDifferences: Readonly<Record<string, Readonly<Record<string, 
       now: { error: 'INVALID_RECORD', problems: ['request-rejected'] },
       reason: newerRelease('reports errors that a client received as problems'),
     },
-    'browse with two topics': { now: { status: 1, stdout: '' }, reason: 'The release silently ignored the second topic.' },
+    ...bothTopics('The release silently ignored the second topic.'),
     'slice --key': { now: [2], reason: newerRelease('matches decoded keys, such as the int32 42') },
     'fault: NOT_ENOUGH_REPLICAS with acks=1': {
       now: { status: null, error: null, hits: 0, appended: 1 },
@@ -41,6 +51,7 @@ export const resultDifferences: Readonly<Record<string, Readonly<Record<string, 
     },
   },
   '6bd4add3': {
+    ...acceptedTopics,
     'browse --newest 0': { now: { status: 0, stdout: '' }, reason: restored },
     'masked copies with rules for each topic': allJoined,
     'masked copies with a key and rules for all topics': allJoined,
@@ -52,6 +63,16 @@ export const resultDifferences: Readonly<Record<string, Readonly<Record<string, 
     'scenario --check with an applied error': { now: 0, reason: restored },
     'lag of an offset past the end': { now: 'null', reason: 'The release showed an unknown lag as 0.' },
     'problems after TLS on a plaintext port': { now: ['problem'], reason: since030('reports failed sign-ins as problems') },
+  },
+  '17112001': acceptedTopics,
+  '0b23a1a5': acceptedTopics,
+  e1fe98f5: acceptedTopics,
+  '8bfa1bcd': {
+    ...acceptedTopics,
+    'copy between two registries': {
+      now: { status: 0, source: '{"cents":33}\n', target: '{"cents":33}\n' },
+      reason: 'The release found neither registry, so it printed hex, and its copy read as a record of another schema.',
+    },
   },
 }
 

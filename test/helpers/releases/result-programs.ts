@@ -37,9 +37,9 @@ const topics = [
 ]
 const customerIds = Array.from({ length: 20 }, (_, index) => `C-${104_400 + 37 * index}`)
 
-function startCluster({ folder }: Installation): Promise<Cluster> {
+function startCluster({ folder }: Installation, options: library.ClusterOptions = { topics }): Promise<Cluster> {
   const { startCluster: start } = createRequire(import.meta.url)(join(folder, 'out', 'preload', 'library.cjs')) as typeof library
-  return start({ topics })
+  return start(options)
 }
 
 async function produceSample({ installation, cluster }: Context): Promise<void> {
@@ -113,6 +113,39 @@ const joinMaskedCopies =
       originals: JSON.stringify([customers, orders]).match(new RegExp(customerIds.join('|'), 'g'))?.length ?? 0,
     }
   }
+
+/** Copies an invoice between two clusters that are named by their addresses. In each registry, the id 1 means another schema. */
+const copyBetweenRegistries: Program = async ({ installation, cli }) => {
+  const start = async (topic: string, field: string) => {
+    const cluster = await startCluster(installation, { topics: [topic], schemaRegistry: true })
+    const schema = JSON.stringify({ type: 'record', name: topic, fields: [{ name: field, type: 'int' }] })
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) }
+    await fetch(`${cluster.schemaRegistryUrl}/subjects/${topic}-value/versions`, request)
+    return cluster
+  }
+  const [source, target] = await Promise.all([start('invoices', 'cents'), start('users', 'age')])
+  try {
+    const producer = new (loadClient(installation).Producer)({ 'bootstrap.servers': source.bootstrap })
+    await producer.send({ topic: 'invoices', value: Buffer.from('000000000142', 'hex') }).finally(() => producer.close())
+    const browse = async (...args: string[]) => (await cli('browse', 'invoices', '--values', ...args)).stdout
+    const { status } = await cli(
+      'copy',
+      'invoices',
+      '-b',
+      source.bootstrap,
+      '--to-bootstrap-server',
+      target.bootstrap,
+      '--create',
+    )
+    return {
+      status,
+      source: await browse('-b', source.bootstrap),
+      target: await browse('-b', target.bootstrap, '--registry', target.schemaRegistryUrl ?? ''),
+    }
+  } finally {
+    await Promise.all([source.stop(), target.stop()])
+  }
+}
 
 const command =
   (...args: string[]): Program =>
@@ -192,6 +225,7 @@ const programs: Readonly<Record<string, Program>> = {
     const findings = await cluster.findings()
     return findings.filter(it => it.id === 'sign-in-refused').map(it => it.level)
   },
+  'copy between two registries': copyBetweenRegistries,
 }
 
 /** Returns the result of each program by its name. That of a program that throws is the message of its error. */

@@ -7,7 +7,18 @@ const introduction = `# Command line
 
 const defaultCluster = `## The default cluster
 
-Without an address, our own commands (except \`proxy\`) use the running app or \`serve\`, with its credentials and schema registry. In a [project](../guides/projects.md#use-other-commands), they use its cluster instead. \`--data DIR\` selects the cluster in another [data directory](file-formats.md#the-data-directory). For any other cluster, pass \`-b HOST:PORT\` or [\`-c NAME\`](kafka-commands.md#authentication). \`copy\` and \`mcp --allow-writes\` say on stderr when their target is the default cluster. If a \`--to-…\` option names a second cluster or registry, \`copy\` needs an explicit source.`
+Without an address, our own commands (except \`proxy\`) use the running app or \`serve\`. In a [project](../guides/projects.md#use-other-commands), they use its cluster instead. \`--data DIR\` selects the cluster in another [data directory](file-formats.md#the-data-directory). However you name a cluster, each of these commands and MCP get the same connection, and so does the \`--to-…\` side of \`copy\` and \`compare\`:
+
+| you name | login | schema registry |
+|---|---|---|
+| no cluster, or \`-c local\` | the app's | the local cluster's |
+| \`-c NAME\`, a saved connection | [the connection's](kafka-commands.md#authentication), with its tunnel and read-only flag | the connection's, and its AWS Glue |
+| \`-b HOST:PORT\`, where Brokerbench is running a cluster for you | only that of \`--command-config\` | that cluster's, with the same login |
+| \`-b HOST:PORT\`, any other cluster | only that of \`--command-config\` | none |
+
+\`--registry\`, \`--command-config\` and the other options take precedence. The app's schema folder and custom decoders always apply. On a cluster of Brokerbench, \`doctor\`, \`mcp\`, \`faults\` and \`snapshots\` call the process that runs it, which accepts its owner without a Kafka login.
+
+\`copy\` and \`mcp --allow-writes\` say on stderr when their target is the default cluster. If a \`--to-…\` option names a second cluster or registry, \`copy\` needs an explicit source.`
 
 /** What the help does not say: the output, the exit statuses and the guide. */
 const notes: Readonly<Record<keyof typeof ownCommands, string>> = {
