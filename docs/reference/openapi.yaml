@@ -663,6 +663,40 @@ paths:
                   enum:
                     - utf8
                     - base64
+                keySchema:
+                  description: The keys are JSON, and are encoded with the latest version of a subject.
+                  anyOf:
+                    - type: boolean
+                    - type: object
+                      properties:
+                        subject:
+                          description: "Default: `TOPIC-key` or `TOPIC-value`."
+                          type: string
+                          minLength: 1
+                          maxLength: 1000
+                        type:
+                          description: The name of a Protobuf message.
+                          type: string
+                          minLength: 1
+                          maxLength: 1000
+                      additionalProperties: false
+                valueSchema:
+                  description: The values are JSON, and are encoded with the latest version of a subject.
+                  anyOf:
+                    - type: boolean
+                    - type: object
+                      properties:
+                        subject:
+                          description: "Default: `TOPIC-key` or `TOPIC-value`."
+                          type: string
+                          minLength: 1
+                          maxLength: 1000
+                        type:
+                          description: The name of a Protobuf message.
+                          type: string
+                          minLength: 1
+                          maxLength: 1000
+                      additionalProperties: false
               required:
                 - topic
                 - records
@@ -728,6 +762,12 @@ paths:
                   enum:
                     - utf8
                     - base64
+                keySchema:
+                  description: Decodes each key to JSON with the schema that it names, or fails.
+                  type: boolean
+                valueSchema:
+                  description: Decodes each value to JSON with the schema that it names, or fails.
+                  type: boolean
                 timeoutMs:
                   default: 30000
                   type: number
@@ -1310,6 +1350,8 @@ components:
             required:
               - key
               - value
+        valueType:
+          type: string
       required:
         - topic
         - partition

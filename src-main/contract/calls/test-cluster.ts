@@ -46,13 +46,29 @@ const record = z.strictObject({
   timestampMs: timestampMs.optional(),
 })
 
-const produce = z.strictObject({ topic: topicName, records: z.array(record).max(100_000), encoding })
+const schemaChoice = z.union([
+  z.boolean(),
+  z.strictObject({
+    subject: z.string().min(1).max(1_000).optional().describe('Default: `TOPIC-key` or `TOPIC-value`.'),
+    type: z.string().min(1).max(1_000).optional().describe('The name of a Protobuf message.'),
+  }),
+])
+
+const produce = z.strictObject({
+  topic: topicName,
+  records: z.array(record).max(100_000),
+  encoding,
+  keySchema: schemaChoice.optional().describe('The keys are JSON, and are encoded with the latest version of a subject.'),
+  valueSchema: schemaChoice.optional().describe('The values are JSON, and are encoded with the latest version of a subject.'),
+})
 
 const waitForRecords = z.strictObject({
   topic: topicName,
   count: z.number().int().min(0).max(100_000),
   isolation: z.enum(['read_committed', 'read_uncommitted']).default('read_committed'),
   encoding,
+  keySchema: z.boolean().optional().describe('Decodes each key to JSON with the schema that it names, or fails.'),
+  valueSchema: z.boolean().optional().describe('Decodes each value to JSON with the schema that it names, or fails.'),
   timeoutMs,
 })
 

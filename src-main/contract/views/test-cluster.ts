@@ -10,6 +10,8 @@ export interface TopicRecord {
   readonly key: string | null
   readonly value: string | null
   readonly headers: readonly { readonly key: string; readonly value: string | null }[]
+  /** With `valueSchema`: the full name of the value's Avro type or Protobuf message, or the title of its JSON Schema if it has one. */
+  readonly valueType?: string
 }
 
 export interface TopicDefinition {

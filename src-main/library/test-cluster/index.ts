@@ -97,6 +97,23 @@ export interface ProduceInput extends Omit<RecordToProduce, 'headers'> {
     | Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>
 }
 
+export interface SchemaChoice {
+  /** Default: `TOPIC-key` or `TOPIC-value`. */
+  readonly subject?: string
+  /** The name of a Protobuf message. It is needed unless the JSON fits only the schema's first message. */
+  readonly type?: string
+}
+
+export interface ProduceOptions {
+  /** Like `valueSchema`, for the keys. A key that is a string needs no quotes. */
+  readonly keySchema?: boolean | SchemaChoice
+  /**
+   * The values are JSON text, and are encoded with the latest version of a subject in the cluster's registry. If one does not match,
+   * nothing is produced. Null stays a tombstone. Default: false.
+   */
+  readonly valueSchema?: boolean | SchemaChoice
+}
+
 /** A record that `waitForRecords` returns. Its key, value and header values are strings in the requested `encoding`. */
 export interface TopicRecord {
   readonly topic: string
@@ -106,6 +123,8 @@ export interface TopicRecord {
   readonly key: string | null
   readonly value: string | null
   readonly headers: readonly { readonly key: string; readonly value: string | null }[]
+  /** With `valueSchema`: the full name of the value's Avro type or Protobuf message, or the title of its JSON Schema if it has one. */
+  readonly valueType?: string
 }
 
 export interface MemberAssignment {
@@ -124,6 +143,10 @@ export interface RecordsOptions extends WaitOptions {
   readonly encoding?: 'utf8' | 'base64'
   /** Default: `read_committed`. */
   readonly isolation?: 'read_committed' | 'read_uncommitted'
+  /** Like `valueSchema`, for the keys. */
+  readonly keySchema?: boolean
+  /** Decodes each value to JSON text with the schema that it names, and rejects if that fails. A tombstone stays null. Default: false. */
+  readonly valueSchema?: boolean
 }
 
 export interface SavedBundle {
@@ -296,7 +319,11 @@ export interface Cluster extends AsyncDisposable {
   /** Creates topics, which the next `reset()` deletes. Rejects if one exists. */
   createTopics(topics: readonly (string | TopicOptions)[]): Promise<void>
   /** Produces records with `acks=all`, and resolves with their positions in the same order. */
-  produce(topic: string, records: readonly ProduceInput[]): Promise<{ readonly partition: number; readonly offset: number }[]>
+  produce(
+    topic: string,
+    records: readonly ProduceInput[],
+    options?: ProduceOptions,
+  ): Promise<{ readonly partition: number; readonly offset: number }[]>
   /** Waits until the topic has at least `count` records, and resolves with all of them. Partitions are merged by timestamp. */
   waitForRecords(topic: string, count: number, options?: RecordsOptions): Promise<TopicRecord[]>
   /**
@@ -418,14 +445,14 @@ type DataMethods = Pick<Cluster, 'createTopics' | 'produce' | 'waitForRecords' |
 function createDataMethods(call: Awaited<ReturnType<typeof connectThread>>['call']): DataMethods {
   return {
     createTopics: async topics => void (await call('testCluster.createTopics', { topics: topics.map(toTopic) })),
-    async produce(topic, records) {
+    async produce(topic, records, options) {
       const encoded = records.map(({ key, value, headers = [], ...rest }) => ({
         ...rest,
         key: toBase64(key),
         value: toBase64(value),
         headers: listHeaders(headers).map(header => ({ key: header.key, value: toBase64(header.value) })),
       }))
-      return [...(await call('testCluster.produce', { topic, records: encoded, encoding: 'base64' })).records]
+      return [...(await call('testCluster.produce', { ...options, topic, records: encoded, encoding: 'base64' })).records]
     },
     waitForRecords: async (topic, count, options) => [
       ...(await call('testCluster.waitForRecords', { ...options, topic, count })).records,

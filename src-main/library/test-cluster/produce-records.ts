@@ -2,6 +2,7 @@ import { createTopics, describeTopics } from '../../../broker-core/client/admin/
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { badInput, toClientError, notFound } from '../../base/failures.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { RecordPosition } from '../../contract/views/test-cluster.ts'
@@ -21,6 +22,8 @@ const producerProperties = {
 interface ProduceOptions {
   /** The cluster's auto.create.topics.enable. */
   readonly autoCreates: boolean
+  /** Set if the request uses schemas. */
+  readonly registry: HttpAddress | undefined
   /** Drops the records that have not been sent. Whoever aborts it must also close the client. */
   readonly signal: AbortSignal
 }
@@ -28,8 +31,11 @@ interface ProduceOptions {
 /** Produces a test's records and returns their positions. */
 export async function produceRecords(client: KafkaClient, request: Request, options: ProduceOptions): Promise<RecordPosition[]> {
   const { topic } = request
-  const { signal } = options
-  const records = request.records.map((record, index) => toProducerRecord(request, record, `records.${index}`))
+  const { registry, signal } = options
+  const given = request.records.map((record, index) => toProducerRecord(request, record, `records.${index}`))
+  const records =
+    registry === undefined ? given : await (await import('./schema-codec.ts')).encodeRecords({ client, registry }, request, given)
+  signal.throwIfAborted()
   const partitionCount = await countPartitions(client, topic, options)
   signal.throwIfAborted()
   const recordWithBadPartition = request.records.find(({ partition = -1 }) => partition >= partitionCount)

@@ -41,6 +41,13 @@ export function testHandlers({ app, host, state, exit }: HandlerParts): Handlers
         return await run({ cluster, clock, timers, findings: fetchFindings, signal: waitSignal })
       }),
     )
+  const findRegistryFor = ({ keySchema, valueSchema }: { readonly keySchema?: unknown; readonly valueSchema?: unknown }) => {
+    if (!keySchema && !valueSchema) return undefined
+    const registry = findRegistryAddress(app, host)
+    if (registry === null)
+      throw refused('this cluster has no schema registry: start it with the option schemaRegistry, schema_registry or --registry')
+    return registry
+  }
   // Runs a call that has no result.
   const runChange = (run: (client: KafkaClient) => Promise<unknown>) => state.withClient(run).then(() => null)
   return {
@@ -54,11 +61,11 @@ export function testHandlers({ app, host, state, exit }: HandlerParts): Handlers
       state.withProducerClient(async (client, signal) => {
         const { produceRecords } = await import('./produce-records.ts')
         const autoCreates = host.shape.overrides['auto.create.topics.enable']?.toLowerCase() !== 'false'
-        return { records: await produceRecords(client, request, { autoCreates, signal }) }
+        return { records: await produceRecords(client, request, { autoCreates, registry: findRegistryFor(request), signal }) }
       }),
     'testCluster.waitForRecords': (request, call) =>
       runWait(call, async context => ({
-        records: await (await import('./wait-for-records.ts')).waitForRecords(context, request),
+        records: await (await import('./wait-for-records.ts')).waitForRecords(context, request, findRegistryFor(request)),
       })),
     'testCluster.waitForAssignment': (request, call) =>
       runWait(call, async context => ({

@@ -34,6 +34,8 @@ export class TopicEncoder {
   readonly #exportedEnvelopes: ExportedEnvelopes
   /** The candidate encodings in groups, from the topic's current schemas to older ones. */
   readonly #getTiers = once(() => listEncodingTiers(this.#usage, this.#part, encoding => this.#loader.load(encoding)))
+  /** The results of `loadCurrent` by subject, so that a batch of records reads each schema once. */
+  readonly #currentEncodings = new Map<string | undefined, Promise<readonly LoadedEncoding[]>>()
 
   constructor(usage: TopicUsage, part: 'key' | 'value', sources: EncoderSources) {
     this.#usage = usage
@@ -58,7 +60,13 @@ export class TopicEncoder {
   }
 
   /** Loads the first tier, or else the types in the latest version of `subject`. Throws if none of them is usable. */
-  async loadCurrent(subject: string | undefined): Promise<LoadedEncoding[]> {
+  loadCurrent(subject: string | undefined): Promise<readonly LoadedEncoding[]> {
+    const loading = this.#currentEncodings.get(subject) ?? this.#loadCurrentUncached(subject)
+    this.#currentEncodings.set(subject, loading)
+    return loading
+  }
+
+  async #loadCurrentUncached(subject: string | undefined): Promise<LoadedEncoding[]> {
     const latest = subject === undefined ? undefined : (await this.#loader.load({ encoding: 'registry', subject })).schema
     const [tier = []] = subject !== undefined && latest !== undefined ? listSubjectTiers(subject, latest) : await this.#getTiers()
     const results = await Promise.allSettled(tier.map(it => this.#loader.load(it)))

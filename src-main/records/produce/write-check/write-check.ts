@@ -144,6 +144,11 @@ export class WriteCheck {
     return { warnings, properties: { 'partitioner.class': isDefault ? null : partitioner } }
   }
 
+  /** Whether the registry has the subject that is named after the topic, such as `orders-key`. */
+  async hasSubject(part: Part): Promise<boolean> {
+    return (await this.#topicUsage.findSubject(part)).latest !== undefined
+  }
+
   /** Throws unless the part can be written as the topic's consumers expect it. */
   chooseEncoding(part: Part, request: EncodingRequest): Promise<EncodingChoice> {
     return chooseEncoding({ part, usage: this.#topicUsage, encoder: this.#encoders[part] }, request)

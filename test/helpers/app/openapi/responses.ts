@@ -17,6 +17,7 @@ const record = z
     key: payload,
     value: payload,
     headers: z.array(z.object({ key: z.string(), value: payload })),
+    valueType: z.string().exactOptional(),
   })
   .meta({ id: 'Record' })
 
