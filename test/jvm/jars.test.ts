@@ -149,7 +149,7 @@ describe('with the oldest JUnit and no Spring', () => {
   )
 
   it.for([
-    ['the cluster offers every operation', ['ClusterTest'], [], 8],
+    ['the cluster offers every operation', ['ClusterTest'], [], 9],
     ["an embedded broker's properties are translated", ['PropertiesTest'], [], 2],
     ['clusters are injected and reset', ['ExtensionTest$Injection', 'ExtensionTest$WithoutReset'], [], 6],
     ['classes can share a cluster', ['ExtensionTest$FirstShared', 'ExtensionTest$SecondShared'], [], 2],

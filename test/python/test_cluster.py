@@ -1,12 +1,14 @@
 """The methods of a cluster. This file needs only pytest, so the release workflow runs it on every platform."""
 
+import json
 import re
 import socket
 from pathlib import Path
+from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
 
-from brokerbench import BrokerbenchWarning, ClusterError, Fault, Record, Topic, WaitTimeoutError, start_cluster
+from brokerbench import BrokerbenchWarning, ClusterError, Fault, Record, Schema, Topic, WaitTimeoutError, start_cluster
 
 
 def test_records_keep_their_bytes(kafka):
@@ -21,6 +23,24 @@ def test_records_keep_their_bytes(kafka):
         (None, b"", [("a", b"b")]),
         (b"", None, []),
     ]
+
+
+def test_schemas_encode_and_decode_json():
+    order = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}
+    with start_cluster(schema_registry=True) as kafka:
+        for subject, schema in (("orders-key", "string"), ("Order", order)):
+            url = f"{kafka.schema_registry_url}/subjects/{subject}/versions"
+            body = json.dumps({"schema": json.dumps(schema)}).encode()
+            build_opener(ProxyHandler({})).open(Request(url, body, {"Content-Type": "application/json"})).close()
+        value = {"id": 2**63 - 1}
+        kafka.produce("orders", json.dumps(value), key="A", key_schema=True, value_schema=Schema(subject="Order"))
+        with pytest.raises(ClusterError, match="no type Paid"):
+            kafka.produce("orders", json.dumps(value), value_schema=Schema("Order", "Paid"))
+
+        [stored] = kafka.wait_for_records("orders", 1)
+        assert (stored.key, stored.value) == (b"\0\0\0\0\1\2A", b"\0\0\0\0\2\xfe" + b"\xff" * 8 + b"\1")
+        [decoded] = kafka.wait_for_records("orders", 1, key_schema=True, value_schema=True)
+        assert (json.loads(decoded.key), json.loads(decoded.value), decoded.value_type) == ("A", value, "Order")
 
 
 @pytest.mark.parametrize("codec", ["gzip", "snappy", "lz4", "zstd"])

@@ -2,7 +2,7 @@
 
 from ._cluster import Cluster, Faults, start_cluster
 from ._errors import BrokerbenchWarning, ClusterError, WaitTimeoutError
-from ._options import ClusterOptions, Fault, Topic
+from ._options import ClusterOptions, Fault, Schema, Topic
 from ._results import FaultStatus, Finding, Member, Record, RecordMetadata, SecuredListener, TopicPartition
 
 __all__ = [
@@ -17,6 +17,7 @@ __all__ = [
     "Member",
     "Record",
     "RecordMetadata",
+    "Schema",
     "SecuredListener",
     "Topic",
     "TopicPartition",

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ._errors import BrokerbenchWarning
 from ._node import cli_command
-from ._options import ClusterOptions, Fault, Topic, to_flags, to_list, topics_to_json
+from ._options import ClusterOptions, Fault, Schema, Topic, to_flags, to_list, topics_to_json
 from ._results import (
     FaultStatus,
     Finding,
@@ -86,8 +86,13 @@ class Cluster:
         headers: Mapping[str, str | bytes | None] | Sequence[tuple[str, str | bytes | None]] = (),
         partition: int | None = None,
         timestamp_ms: int | None = None,
+        key_schema: bool | Schema = False,
+        value_schema: bool | Schema = False,
     ) -> RecordMetadata:
-        """Produces one record with `acks=all` and the Java client's partitioner. Strings are encoded as UTF-8."""
+        """Produces one record with `acks=all` and the Java client's partitioner. Strings are encoded as UTF-8.
+
+        With `key_schema` or `value_schema`, that part is JSON text, and is encoded with a schema of the registry.
+        """
         pairs = headers.items() if isinstance(headers, Mapping) else headers
         record = {
             "key": _encode(key),
@@ -95,15 +100,26 @@ class Cluster:
             "headers": [{"key": name, "value": _encode(content)} for name, content in pairs],
             **without_none({"partition": partition, "timestampMs": timestamp_ms}),
         }
-        body = {"topic": topic, "encoding": "base64", "records": [record]}
+        schemas = {"keySchema": _schema_to_json(key_schema), "valueSchema": _schema_to_json(value_schema)}
+        body = {"topic": topic, "encoding": "base64", "records": [record], **schemas}
         (produced,) = self._server.call("testCluster.produce", body)["records"]
         return RecordMetadata(produced["partition"], produced["offset"])
 
     def wait_for_records(
-        self, topic: str, count: int, *, timeout: float | None = None, uncommitted: bool = False
+        self,
+        topic: str,
+        count: int,
+        *,
+        timeout: float | None = None,
+        uncommitted: bool = False,
+        key_schema: bool = False,
+        value_schema: bool = False,
     ) -> list[Record]:
-        """Waits until the topic has at least `count` committed records, and returns all of its records."""
-        body = _records_request(topic, count, uncommitted)
+        """Waits until the topic has at least `count` committed records, and returns all of its records.
+
+        With `key_schema` or `value_schema`, that part is decoded to JSON text with the schema that it names.
+        """
+        body = _records_request(topic, count, uncommitted, key_schema, value_schema)
         result = self._server.call("testCluster.waitForRecords", body, wait_s=timeout)
         return [parse_record(record) for record in result["records"]]
 
@@ -120,10 +136,17 @@ class Cluster:
         self._server.call("testCluster.waitForConsumed", _consumed_request(group, topics), wait_s=timeout)
 
     async def wait_for_records_async(
-        self, topic: str, count: int, *, timeout: float | None = None, uncommitted: bool = False
+        self,
+        topic: str,
+        count: int,
+        *,
+        timeout: float | None = None,
+        uncommitted: bool = False,
+        key_schema: bool = False,
+        value_schema: bool = False,
     ) -> list[Record]:
         """Like `wait_for_records`, without blocking asyncio's event loop."""
-        body = _records_request(topic, count, uncommitted)
+        body = _records_request(topic, count, uncommitted, key_schema, value_schema)
         result = await self._server.call_async("testCluster.waitForRecords", body, wait_s=timeout)
         return [parse_record(record) for record in result["records"]]
 
@@ -230,9 +253,16 @@ class Faults:
                 warnings.warn(message, BrokerbenchWarning, stacklevel=3)
 
 
-def _records_request(topic: str, count: int, uncommitted: bool) -> dict[str, object]:
+def _records_request(
+    topic: str, count: int, uncommitted: bool, key_schema: bool, value_schema: bool
+) -> dict[str, object]:
     isolation = "read_uncommitted" if uncommitted else "read_committed"
-    return {"topic": topic, "count": count, "encoding": "base64", "isolation": isolation}
+    schemas = {"keySchema": key_schema, "valueSchema": value_schema}
+    return {"topic": topic, "count": count, "encoding": "base64", "isolation": isolation, **schemas}
+
+
+def _schema_to_json(schema: bool | Schema) -> object:
+    return without_none({"subject": schema.subject, "type": schema.type}) if isinstance(schema, Schema) else schema
 
 
 def _consumed_request(group: str, topics: Sequence[str] | None) -> dict[str, object]:

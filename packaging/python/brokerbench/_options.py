@@ -12,6 +12,16 @@ _T = TypeVar("_T")
 
 
 @dataclass(frozen=True)
+class Schema:
+    """Chooses the schema that encodes a key or value: the latest version of a subject."""
+
+    subject: str | None = None
+    """Default: `TOPIC-key` or `TOPIC-value`."""
+    type: str | None = None
+    """The name of a Protobuf message. It is needed unless the JSON fits only the schema's first message."""
+
+
+@dataclass(frozen=True)
 class Topic:
     """By default a topic has one partition, and three replicas or as many as there are brokers."""
 

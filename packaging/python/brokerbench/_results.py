@@ -15,6 +15,8 @@ class Record:
     key: bytes | None
     value: bytes | None
     headers: list[tuple[str, bytes | None]]
+    value_type: str | None = None
+    """With `value_schema`: the full name of the Avro type or Protobuf message, or the title of the JSON Schema."""
 
 
 class RecordMetadata(NamedTuple):
@@ -78,6 +80,7 @@ def parse_record(json: Any) -> Record:
         key=_decode(json["key"]),
         value=_decode(json["value"]),
         headers=[(header["key"], _decode(header["value"])) for header in json["headers"]],
+        value_type=json.get("valueType"),
     )
 
 

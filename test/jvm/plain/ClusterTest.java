@@ -1,5 +1,6 @@
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,31 @@ class ClusterTest {
     assertEquals("[" + text + "=x, none=null]", records.get(0).headers().toString());
     assertEquals("orders-0@1 key= value=null headers=[]", records.get(1).toString());
     assertNull(records.get(1).value());
+  }
+
+  @Test
+  void schemasEncodeAndDecodeJson() throws Exception {
+    try (KafkaCluster cluster = KafkaCluster.builder().schemaRegistry().start()) {
+      register(cluster, "orders-key", "string");
+      register(cluster, "amounts", "long");
+      NewRecord record = new NewRecord().key("A").value("9223372036854775807");
+      Schemas schemas = Schemas.forKeysAndValues().valueSubject("amounts");
+      cluster.produce("orders", schemas, record);
+      assertFails(BrokerbenchException.class, "no type Paid", () -> cluster.produce("orders", schemas.valueType("Paid"), record));
+
+      assertArrayEquals(new byte[] {0, 0, 0, 0, 1, 2, 'A'}, cluster.waitForRecords("orders", 1).get(0).key());
+      List<KafkaRecord> decoded = cluster.waitForRecords("orders", 1, schemas);
+      assertEquals("[orders-0@0 key=\"A\" value=9223372036854775807 headers=[]]", decoded.toString());
+    }
+  }
+
+  static void register(KafkaCluster cluster, String subject, String avroType) throws Exception {
+    URI uri = URI.create(cluster.schemaRegistryUrl() + "/subjects/" + subject + "/versions");
+    var request = (HttpURLConnection) uri.toURL().openConnection();
+    request.setDoOutput(true);
+    request.setRequestProperty("Content-Type", "application/json");
+    request.getOutputStream().write(("{\"schema\": \"\\\"" + avroType + "\\\"\"}").getBytes());
+    assertEquals(200, request.getResponseCode());
   }
 
   @Test

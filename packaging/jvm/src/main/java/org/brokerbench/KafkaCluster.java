@@ -91,8 +91,15 @@ public final class KafkaCluster implements AutoCloseable {
 
   /** Produces records in order and waits for their acknowledgements. Keys are partitioned as by Kafka's Java producer. */
   public void produce(String topic, NewRecord... records) {
+    produce(topic, Schemas.NONE, records);
+  }
+
+  /** Encodes the JSON in the keys or values with schemas, and produces the records. If one does not match, none is produced. */
+  public void produce(String topic, Schemas schemas, NewRecord... records) {
     List<?> encoded = Stream.of(records).map(NewRecord::toJson).toList();
-    process.call("testCluster.produce", Map.of("topic", topic, "encoding", "base64", "records", encoded));
+    var request = Json.object("topic", topic, "encoding", "base64", "records", encoded);
+    request.putAll(schemas.toEncodingJson());
+    process.call("testCluster.produce", request);
   }
 
   /** Waits until a topic has at least {@code count} committed records, and returns all of them. */
@@ -102,7 +109,18 @@ public final class KafkaCluster implements AutoCloseable {
 
   /** Like {@link #waitForRecords(String, int)}, with another timeout. */
   public List<KafkaRecord> waitForRecords(String topic, int count, Duration timeout) {
-    var request = Map.of("topic", topic, "count", count, "encoding", "base64", "timeoutMs", timeout.toMillis());
+    return waitForRecords(topic, count, Schemas.NONE, timeout);
+  }
+
+  /** Like {@link #waitForRecords(String, int)}, and decodes each key or value to JSON with the schema that it names. */
+  public List<KafkaRecord> waitForRecords(String topic, int count, Schemas schemas) {
+    return waitForRecords(topic, count, schemas, DEFAULT_TIMEOUT);
+  }
+
+  /** Like {@link #waitForRecords(String, int, Schemas)}, with another timeout. */
+  public List<KafkaRecord> waitForRecords(String topic, int count, Schemas schemas, Duration timeout) {
+    var request = Json.object("topic", topic, "count", count, "encoding", "base64", "timeoutMs", timeout.toMillis());
+    request.putAll(schemas.toDecodingJson());
     return process.call("testCluster.waitForRecords", request, timeout).get("records").map(KafkaRecord::fromJson);
   }
 
