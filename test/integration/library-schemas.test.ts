@@ -1,4 +1,3 @@
-// Covers: src-main/library/test-cluster/schema-codec.ts
 import avro from 'avsc'
 import protobuf from 'protobufjs'
 import { expect, it } from 'vitest'

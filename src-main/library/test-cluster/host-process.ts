@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import type { WorkerOptions } from 'node:worker_threads'
 
 /** The process of the program that calls `startCluster`. */
@@ -35,4 +38,21 @@ export function isTestRun({ argv, execArgv, env, moduleLoadList = [] }: HostProc
   if ('__vitest_worker__' in globals) return true
   const isMainScriptJestOrVitest = /[\\/](node_modules|\.bin)[\\/]@?(jest|vitest)/.test(argv[1] ?? '')
   return isMainScriptJestOrVitest && (env['JEST_WORKER_ID'] ?? env['VITEST']) !== undefined
+}
+
+/** An older version of Node would fail later with a confusing message. */
+export function requireSupportedNode(): void {
+  const { node } = process.versions
+  const [major = 0, minor = 0] = node.split('.').map(Number)
+  if (major < 20 || (major === 20 && minor < 19)) throw new Error(`Brokerbench needs Node 20.19 or newer; this is ${node}.`)
+}
+
+/**
+ * Returns the path of the script that the thread runs. The library is built twice, as `out/main/library.js` and as
+ * `out/preload/library.cjs`, and the relative path works from both.
+ */
+export function findThreadEntry(): string {
+  const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.cjs')
+  if (!existsSync(entry)) throw new Error(`Brokerbench is not built: ${entry} is missing. In a checkout, run: npm run build`)
+  return entry
 }

@@ -6,14 +6,13 @@
 //
 // Applications connect to `cluster.bootstrap`. Between two tests, `reset()` removes all records and restores the *baseline*: the ACLs,
 // users, quotas and settings that every test begins with. A *finding* is a mistake that the cluster has detected, such as weak acks.
-import { existsSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { listHeaders } from '../../../broker-core/client/producer/encode-record.ts'
 import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
 import { connectThread } from './connect-thread.ts'
-import { isTestRun, threadOptions } from './host-process.ts'
+import { findThreadEntry, isTestRun, requireSupportedNode, threadOptions } from './host-process.ts'
 import { trackUnmatchedFaults } from './unmatched-faults.ts'
 import type { FaultFields } from '../../contract/views/faults.ts'
 
@@ -491,21 +490,4 @@ function dropUnknownOptions(options: ClusterOptions): ClusterOptions {
   for (const name of Object.keys(options).filter(key => !knownNames.has(key)))
     process.emitWarning(`startCluster ignores "${name}". Its options are ${optionNames.join(', ')}.`, 'BrokerbenchWarning')
   return Object.fromEntries(Object.entries(options).filter(([name]) => knownNames.has(name)))
-}
-
-/** An older version of Node would fail later with a confusing message. */
-function requireSupportedNode(): void {
-  const { node } = process.versions
-  const [major = 0, minor = 0] = node.split('.').map(Number)
-  if (major < 20 || (major === 20 && minor < 19)) throw new Error(`Brokerbench needs Node 20.19 or newer; this is ${node}.`)
-}
-
-/**
- * Returns the path of the script that the thread runs. This file is built twice, as `out/main/library.js` and as
- * `out/preload/library.cjs`, and the relative path works from both.
- */
-function findThreadEntry(): string {
-  const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.cjs')
-  if (!existsSync(entry)) throw new Error(`Brokerbench is not built: ${entry} is missing. In a checkout, run: npm run build`)
-  return entry
 }
