@@ -75,12 +75,14 @@ export function findWindowsNode() {
   return onPath(['wineserver']) ? { path: resolve(command) } : { reason: 'Wine is not on this machine (wine, wine64)' }
 }
 
-/** librdkafka with its Python binding, in a virtual environment in the user's cache. `path` is the Python that can load it. */
+/** librdkafka with its Python binding and Avro serializers, in a virtual environment in the user's cache. `path` is its Python. */
 export function findLibrdkafka(say) {
-  return findPythonEnvironment(say, `python-librdkafka-${pythonClientVersion}`, [])
+  return findPythonEnvironment(say, `python-librdkafka-avro-${pythonClientVersion}`, [
+    `confluent-kafka[avro]==${pythonClientVersion}`,
+  ])
 }
 
-/** Like `findLibrdkafka`, but this Python can also load aiokafka and kafka-python. */
+/** Like `findLibrdkafka`, but with aiokafka and kafka-python instead of Avro. */
 export function findPythonClients(say) {
   const name = `python-clients-${pythonClientVersion}-${aiokafkaVersion}-${kafkaPythonVersion}`
   return findPythonEnvironment(say, name, [`aiokafka==${aiokafkaVersion}`, `kafka-python==${kafkaPythonVersion}`])
