@@ -24,7 +24,7 @@ import {
   resolveCluster,
   type RunningApp,
 } from './resolve-cluster.ts'
-import { adviseOnSecrets } from './secrets-advice.ts'
+import { addNote, adviseOnFailure } from './secrets-advice.ts'
 
 export type ClusterContext = Pick<CommandContext<Options>, 'io' | 'connect' | 'route' | 'loadWriteGuard'> & {
   readonly given: ClusterFlags
@@ -139,20 +139,25 @@ export class CommandCluster {
   /** Returns a client in the command's own process, which is closed when the command ends. */
   async connect(connectOptions: ConnectOptions = {}): Promise<KafkaClient> {
     const { resolved, options, localFolder } = this
-    // After the app has stopped, another program may be listening on its ports. `-c local` tries them anyway, as an address would.
+    // After the app has stopped, another program may be listening on its ports. `-c local` waits for them, as an address does.
     if (this.isDefault && this.#localFailure !== undefined) throw this.#localFailure
     if (this.isDefault && resolved.host?.brokerPorts.length === 0) throw notRunningFailure(localFolder ?? '')
     const choice = { bootstrap: options.bootstrap, configFile: options.configFile, saved: resolved.connection }
-    try {
-      const client = await this.context.connect({ ...choice, ...connectOptions })
-      this.#client = client
-      return client
-    } catch (error) {
+    const client = await this.context.connect({ ...choice, ...connectOptions }).catch((error: unknown) => {
       if (!(error instanceof ConnectFailure)) throw error
-      if (this.#localFailure instanceof CommandFailure)
-        throw new ConnectFailure(error.message, undefined, [this.#localFailure.message])
-      throw adviseOnSecrets(error, this)
-    }
+      const localFailure = this.#localFailure
+      throw localFailure instanceof CommandFailure ? addNote(error, localFailure.message) : adviseOnFailure(error, this)
+    })
+    if (this.stoppedFolder !== undefined) await this.#requireStarted(this.stoppedFolder)
+    this.#client = client
+    return client
+  }
+
+  /** The app may have been starting, or lack its control socket. But if no process has locked its directory, these brokers are a copy. */
+  async #requireStarted(folder: string): Promise<void> {
+    await this.findApps()
+    const { isDirectoryInUse } = await import('../own/project/project-process.ts')
+    if (this.#localFailure !== undefined && !isDirectoryInUse(folder)) throw this.#localFailure
   }
 
   /**
@@ -162,11 +167,6 @@ export class CommandCluster {
    */
   async resolve(): Promise<ResolvedCluster> {
     const { host, server, secretsHolder } = this.resolved
-    if (this.localFolder !== undefined) {
-      // The app may have been starting.
-      if (host === undefined && this.#client !== undefined) await this.findApps()
-      return this.resolved
-    }
     if (!isOnThisComputer(this) || secretsHolder !== undefined || (host !== undefined && host.isStopped !== true))
       return this.resolved
     // If an app can report why the brokers don't respond, the command neither waits for them nor fails.

@@ -52,7 +52,8 @@ export async function findRegistry(cluster: CommandCluster, resolved: ResolvedCl
   const plainAddress = source.from === 'saved' ? await findSavedRegistry(cluster) : addressInUrl(source.url)
   if (plainAddress === null) return null
   // A password in the URL takes precedence over the properties file.
-  const fileLogin = plainAddress.password === null ? await readFileLogin(cluster, plainAddress) : undefined
+  const fileLogin =
+    plainAddress.password === null ? await readFileLogin(cluster, plainAddress, source.from === 'saved') : undefined
   const login = fileLogin ?? (source.from === 'host' ? await findHostLogin(cluster, resolved) : {})
   if (login === null) return null
   if (source.from === 'saved' && fileLogin === undefined && (plainAddress.username ?? plainAddress.oauth)) {
@@ -85,8 +86,15 @@ async function findHostLogin(cluster: CommandCluster, { host }: ResolvedCluster)
   return isTrusted && sasl !== undefined && 'password' in sasl ? { username: sasl.username, password: sasl.password } : null
 }
 
-/** Reads the registry's credentials from the properties file. Returns none unless `address` is the registry that the file itself names. */
-async function readFileLogin(cluster: CommandCluster, address: HttpAddress): Promise<Partial<HttpAddress> | undefined> {
+/**
+ * Reads the registry's credentials from the properties file. They go only to the registry that the file names, or if it names none, to that
+ * of the saved connection.
+ */
+async function readFileLogin(
+  cluster: CommandCluster,
+  address: HttpAddress,
+  isSaved: boolean,
+): Promise<Partial<HttpAddress> | undefined> {
   const { configFile } = cluster.options
   if (configFile === undefined) return undefined
   const { io } = cluster.context
@@ -97,7 +105,7 @@ async function readFileLogin(cluster: CommandCluster, address: HttpAddress): Pro
   if ((password ?? token ?? clientSecret) === undefined) return undefined
   const { url: urlInFile = '', username = null, oauth, ...otherRegistrySettings } = settings.registry
   // Both the file and the command may list several URLs. The file must name all of those that the command uses.
-  const isRegistryOfFile = serviceUrls(address.url).every(it => serviceUrls(urlInFile).includes(it))
+  const isRegistryOfFile = urlInFile === '' ? isSaved : serviceUrls(address.url).every(it => serviceUrls(urlInFile).includes(it))
   if (isRegistryOfFile) return { ...otherRegistrySettings, username, password, token, oauth, clientSecret }
   warnOnce(
     `${configFile}: its registry credentials are not sent to ${address.url}, because schema.registry.url does not name it.`,

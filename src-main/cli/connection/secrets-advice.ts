@@ -3,7 +3,7 @@ import { ConnectFailure } from '../shell/failure.ts'
 import type { CommandCluster } from './command-cluster.ts'
 import type { SecretsProblem } from './resolve-cluster.ts'
 
-type AdvisedCluster = Pick<CommandCluster, 'saved' | 'resolved' | 'configFlag'>
+type AdvisedCluster = Pick<CommandCluster, 'saved' | 'options' | 'resolved' | 'configFlag'>
 
 /** A saved connection needs a secret that the command has not been given. */
 export class MissingSecretFailure extends ConnectFailure {
@@ -29,13 +29,18 @@ export function describeSecretsAdvice({ resolved: { secretsProblem }, configFlag
   return `The app cannot run this command with these options and clusters, so pass the login with ${configFlag} FILE`
 }
 
-/** Adds the advice to a failure that is, or may be, due to a secret in the keychain. */
-export function adviseOnSecrets(failure: ConnectFailure, cluster: AdvisedCluster): ConnectFailure {
+export const addNote = ({ message }: ConnectFailure, note: string): ConnectFailure =>
+  new ConnectFailure(message, undefined, [note])
+
+/** Adds advice to a failure that is, or may be, due to a missing login. */
+export function adviseOnFailure(failure: ConnectFailure, cluster: AdvisedCluster): ConnectFailure {
   if (failure instanceof MissingSecretFailure) return new ConnectFailure(`${failure.need}. ${describeSecretsAdvice(cluster)}`)
-  const { saved, resolved } = cluster
+  const { saved, options, configFlag } = cluster
+  const { isPlainAddress, secretsProblem } = cluster.resolved
+  if (isPlainAddress && options.configFile === undefined)
+    return addNote(failure, `Check that the cluster is running there. If it needs TLS or a login, pass ${configFlag} FILE.`)
   // Only the keychain knows whether these have a key, a password or a passphrase.
   const mayHaveSecrets = Boolean(saved?.security?.certificatePem ?? saved?.route)
-  const { secretsProblem } = resolved
-  if (!mayHaveSecrets || (secretsProblem !== 'app-closed' && secretsProblem !== 'other-version')) return failure
-  return new ConnectFailure(failure.message, undefined, [`${appAdvice[secretsProblem]} if the connection has one.`])
+  const wouldAppHelp = secretsProblem === 'app-closed' || secretsProblem === 'other-version'
+  return mayHaveSecrets && wouldAppHelp ? addNote(failure, `${appAdvice[secretsProblem]} if the connection has one.`) : failure
 }

@@ -143,7 +143,8 @@ describe('with the app running', () => {
       { flags: '-c staging', source: 'staging', to: toLocal, cells: { 'compare with the target': 'answer' } },
       { flags: '-c staging', source: 'staging', to: ['--to-bootstrap-server @local', 'local'], cells: bothSides('answer') },
       { flags: '-c staging', source: 'staging', to: toVault, cells: { copy: 'answer' } },
-      { flags: '-c local', project: 'shop', source: 'shop', to: toVault, cells: { copy: 'answer' } },
+      // The app that has the password does not know the project's cluster.
+      { flags: '-c local', project: 'shop', source: 'shop', to: toVault, cells: { copy: rejects(/--to-command-config/) } },
       { flags: '', source: 'local', to: toVault, cells: { copy: rejects(/needs an explicit source/, /-c local/) } },
     ]))
 
