@@ -7,6 +7,8 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { jobsMax, tailsMax } from '../../contract/limits.ts'
 import type { ScanItem, SetTailItem, TailItem } from '../../contract/views/search.ts'
 import type { CallContext, Handlers, HandlersOf } from '../../base/calls/handlers.ts'
+import type { BrowseItem } from '../../contract/views/browse.ts'
+import { refused } from '../../base/failures.ts'
 import { openUiFiles } from '../../transfer/ui-files.ts'
 import { withPartialFileCleanup } from '../../transfer/export/export.ts'
 import {
@@ -56,8 +58,7 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
   return {
     'records.scan': (request, context) =>
       streamWithinLimit(acquireJobSlot, () => streamScan(workers, 'records.scan', request, scanOptions(request, context))),
-    'records.browse': (request, { signal }) =>
-      streamWithinLimit(acquireJobSlot, () => workers.stream('records.browse', () => request, { signal })),
+    'records.browse': (request, { signal }) => streamWithinLimit(acquireJobSlot, () => streamBrowse(workers, request, signal)),
     'records.countNew': (request, { signal }) =>
       countNewRecords(request, { client: monitors.of(request.connection).polling, signal }),
     'topicSet.scan': (request, { signal }) =>
@@ -211,6 +212,25 @@ async function* streamScan(
     if (!(error instanceof WorkerLost)) throw error
     // `workers.stream` recovers from crashes that a bad value causes. A crash that reaches this point is due to the user's filter.
     yield createDoneItem(scan.progress(), 'filter-failed', describeFilterCrash(error))
+  }
+}
+
+/** After a crash, the next worker starts over. That would repeat the lines that the command has already printed. */
+async function* streamBrowse(
+  workers: DedicatedWorkers,
+  request: ParsedOf<'records.browse'>,
+  signal: AbortSignal,
+): AsyncGenerator<BrowseItem, void> {
+  let hasSentLines = false
+  const getRequest = () => {
+    if (!hasSentLines) return request
+    throw refused(
+      "partial result: the app's worker crashed or hung on a record; leave it out with --offsets, or change the filter",
+    )
+  }
+  for await (const item of workers.stream('records.browse', getRequest, { signal, ...(request.lines && oneItemAtATime) })) {
+    hasSentLines ||= item.kind === 'lines'
+    yield item
   }
 }
 

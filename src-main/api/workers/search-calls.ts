@@ -12,6 +12,7 @@ import type { ComparisonItem } from '../../contract/views/comparison.ts'
 import type { ScanItem } from '../../contract/views/search.ts'
 import type { FieldStats } from '../../contract/views/stats.ts'
 import { emitPrintedRecords } from '../../records/browse/emit-records.ts'
+import { streamLines } from '../../records/browse/stream-lines.ts'
 import { compareTopics } from '../../records/compare/compare-topics.ts'
 import { createKeyTables } from '../../records/keys/serve-keys.ts'
 import { readIntactRecord } from '../../records/reading/one-record.ts'
@@ -77,6 +78,10 @@ export const searchWorkerCalls = (context: WorkerContext) => {
       }),
     'records.browse': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+        if (request.lines !== undefined) {
+          const createDecoding = createSetDecodings(context, request.lines.decoders, schemas)
+          return streamLines(request, request.lines, { client, threads, signal, createDecoding })
+        }
         const source = { client, threads, decoding: createRequestDecoding(context, request, schemas) }
         return streamEmitted<BrowseItem>(signal, (emit, runSignal) =>
           emitPrintedRecords(request, { ...source, signal: runSignal }, emit),

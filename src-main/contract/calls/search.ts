@@ -8,6 +8,7 @@ import type { ComparisonItem } from '../views/comparison.ts'
 import type { FieldStats } from '../views/stats.ts'
 import { call, internalField, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { decoder, fields, start } from './records.ts'
+import { viewColumns, viewOrder } from './view-layout.ts'
 
 const readOptions = {
   /** Null means all partitions. */
@@ -147,15 +148,38 @@ export const fieldStats = scanRecords
     top: z.number().int().min(1).max(1_000).default(20),
   })
 
+/** The further options of the `browse` command. */
+const browseLines = z.object({
+  /** Each topic to read, with its decoders. */
+  decoders: z
+    .array(z.object({ topic: topicName, keyDecoder: decoder, valueDecoder: decoder }))
+    .min(1)
+    .max(100_000),
+  /** Whether they are a topic set, even if there is only one. The request's `topic` is then the first of them. */
+  isSet: z.boolean(),
+  isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-uncommitted'),
+  untilOffset: fieldStats.shape.untilOffset,
+  newest: z.number().int().min(0).nullable(),
+  printedMax: z.number().int().min(1).optional(),
+  style: z.union([
+    z.enum(['text', 'json', 'values']),
+    z.object({ columns: viewColumns, timeZone: timeZone.unwrap(), isSet: z.boolean() }),
+  ]),
+  order: viewOrder.optional(),
+  hintedFields: z.array(z.string().max(10_000)).max(1_000).readonly().optional(),
+})
+
 const browseRecords = scanRecords
   .pick({ connection: true, topic: true, partitions: true, start: true, untilMs: true, keyDecoder: true, valueDecoder: true })
   .extend({
     filter: filter.nullable().default(null),
-    count: z.number().int().min(1).max(1_000),
+    count: z.number().int().min(1).max(1_000).default(20),
     /** Which of the matches are returned. */
-    keeps: z.enum(['first', 'newest']),
+    keeps: z.enum(['first', 'newest']).default('newest'),
     /** A longer key, value or header value is truncated, and then ends with the number of missing characters. */
-    charactersMax: z.number().int().min(1).max(4_000_000),
+    charactersMax: z.number().int().min(1).max(4_000_000).default(4_000_000),
+    /** Returns the command's output instead of records. The three fields above then don't apply. */
+    lines: browseLines.optional(),
   })
 
 /** Looks for the first topic's records in a second topic. The range and the filter apply to the first. Only committed records count. */
@@ -263,7 +287,7 @@ export const searchCalls = {
   /** Reads all records of a range and returns those that match. Ends after the range, or with its signal. */
   'records.scan': stream<ScanItem>()(scanRecords, { writes: false }),
   /** Returns a few matches with their text instead of previews, including those of aborted and open transactions. */
-  'records.browse': stream<BrowseItem>()(browseRecords, { writes: false, internal: true, transports: ['ui', 'mcp'] }),
+  'records.browse': stream<BrowseItem>()(browseRecords, { writes: false, internal: true, transports: ['ui', 'cli', 'mcp'] }),
   /** Counts what a scan with `after` would read, without fetching any record. */
   'records.countNew': call<NewRecords>()(countNew, { writes: false }),
   /** Scans a range and summarizes one field. Reports the statistics so far several times a second; the last item is the result. */

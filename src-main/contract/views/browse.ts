@@ -34,5 +34,18 @@ export interface BrowseOutcome {
   readonly problem: string | null
 }
 
-/** The last item is `done`. */
-export type BrowseItem = { readonly kind: 'record'; readonly record: PrintedRecord } | ({ readonly kind: 'done' } & BrowseOutcome)
+/** What the `browse` command reports after its lines. */
+export interface PrintedOutcome extends BrowseOutcome {
+  /** About the printed records of aborted and open transactions. */
+  readonly uncommittedNotes: readonly string[]
+  /** Whether there are more matches than `printedMax`. */
+  readonly isCut: boolean
+}
+
+/** Records are followed by `done`. A request with `lines` gets lines and progress instead, followed by `printed`. */
+export type BrowseItem =
+  | { readonly kind: 'record'; readonly record: PrintedRecord }
+  | ({ readonly kind: 'done' } & BrowseOutcome)
+  | { readonly kind: 'lines'; readonly text: string }
+  | { readonly kind: 'progress'; readonly scanned: number; readonly offsetCount: number }
+  | ({ readonly kind: 'printed' } & PrintedOutcome)

@@ -53,7 +53,7 @@ export interface BrowseSetRequest extends BrowseOptions, TopicSetSource {
 }
 
 export interface BrowsedRecord extends ScannedRecord {
-  /** Why the record is a poison pill, that is, not in its topic's usual format. Only a query with `is:poison` checks that. */
+  /** Why the record is a poison pill, that is, not in its topic's usual format. */
   readonly poison?: string
 }
 

@@ -47,6 +47,8 @@ export class ChunkSearch<Output> {
   readonly #collector: Collector<Output>
   readonly #flushBytes: number
   readonly #clock: Clock
+  /** The matches that are waiting for the collector's `prepare`. Undefined once that has finished, or if there is none. */
+  #firstMatches: LogRecord[] | undefined
   #takenCounts: SearchCounts = emptySummary
   #lastRun: Promise<unknown> = Promise.resolve()
 
@@ -55,6 +57,7 @@ export class ChunkSearch<Output> {
     const search = createSearch(selection, source, task.matchParts, task.hintedFields?.map(parseField))
     this.topic = { ...topic, search, decoding: search.filter.reader.decoding }
     this.#collector = task.createCollector(this.topic)
+    this.#firstMatches = this.#collector.prepare && []
     this.#flushBytes = task.flushBytes
     this.#clock = source.client.env.clock
   }
@@ -69,7 +72,15 @@ export class ChunkSearch<Output> {
   /** Call it through `enqueue`. Returns the last step. */
   async search(chunk: FetchedChunk, sink?: StepSink<Output>): Promise<ChunkResult<Output>> {
     const collector = this.#collector
-    const add = (record: LogRecord) => collector.add(chunk.partition, record)
+    const add = (record: LogRecord) =>
+      this.#firstMatches === undefined ? collector.add(chunk.partition, record) : void this.#firstMatches.push(record)
+    const prepareCollector = async () => {
+      const matches = this.#firstMatches ?? []
+      await collector.prepare?.()
+      this.#firstMatches = undefined
+      matches.forEach(add)
+    }
+    const hasWaitingMatches = () => (this.#firstMatches?.length ?? 0) > 0
     const hasRoom = () => collector.sizeBytes < outputBytesMax
     let batchCount = chunk.batches.length
     let searchMs = 0
@@ -100,10 +111,12 @@ export class ChunkSearch<Output> {
       passed: restartClock,
       async beforePause(record) {
         measure()
+        if (hasWaitingMatches()) await prepareCollector()
         await deliver(endOf(record)).then(restartClock)
       },
       async flush(record) {
         measure()
+        if (hasWaitingMatches()) await prepareCollector()
         await deliverIfDue(endOf(record))
         restartClock()
         return wantsMore

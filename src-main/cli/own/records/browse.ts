@@ -1,20 +1,18 @@
 // The `browse` command. It selects records by its options or by a view that was saved in the app, decodes them, and prints one per line.
 // Notes about the result, such as decoding failures, go to standard error. `given` has the values of the options.
-import type { BrowseOutcome } from '../../../contract/views/browse.ts'
-import { browseRecords, type BrowseRequest, type BrowseSetRequest } from '../../../records/browse/browse-records.ts'
-import { BrowsePrinter } from './browse-printer.ts'
+import type { PrintSettings } from '../../../records/browse/print-records.ts'
+import { type BrowseJob, runBrowseJob } from './browse-source.ts'
 import type { BrowsedView } from './browse-view.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
-import { type OpenCluster, openCluster } from '../../connection/open-cluster.ts'
 import { describeHint, schemaOptions } from './command-decoding.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { createProgressPrinter } from '../../shell/progress.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import { parseSelection, printNotes, selectDecoding, selectionOptions } from './selection-options.ts'
+import { parseSelection, printNotes, selectionOptions } from './selection-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { assertAppliesToSet, openTopicSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
+import { assertAppliesToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
 
 const newestDefault = 20
 /** Hints suggest a command-line flag, and not the argument of an MCP tool. */
@@ -49,46 +47,13 @@ export const browse = defineCommand({
     const { given, io } = context
     const savedView = await openRequestedView(context)
     const plan = planBrowse(context, savedView)
-    const { usesDefaultLimit } = plan
-    const request = await connect(context, plan)
-    const printer = createPrinter(context, plan)
-    const progressPrinter = createProgressPrinter(context)
-    const onProgress = (scanned: number, offsetCount: number) =>
-      progressPrinter.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsetCount)}`)
-    const onPrinted = (count: number) => {
-      // No progress line is needed while records are being printed.
-      if (count > 0 && !printer.isSorted) progressPrinter.postpone()
-    }
-    let outcome: BrowseOutcome
-    let isCut = false
-    try {
-      outcome = await browseRecords(
-        { ...request, onProgress, onTopicEnd: topic => printer.endTopic(topic) },
-        async found => {
-          // The newest matches arrive all at once, oldest first.
-          const records = usesDefaultLimit ? found.slice(-newestDefault) : found
-          isCut = records.length < found.length
-          await printer.addRecords(records)
-          return true
-        },
-        {
-          task: printer.task,
-          async onOutput(lines, partition, topic) {
-            await printer.addLines(lines, partition, topic)
-            onPrinted(lines.count)
-          },
-        },
-      )
-      await printer.finish()
-      const { notes, coverage, formatHints } = outcome
-      for (const hint of formatHints) io.printError(`Note: ${describeHint(hint, hintStyle)}`)
-      for (const note of [...notes, ...printer.decodeFailures.notes()]) io.printError(`Note: ${withoutControls(note)}`)
-      // `coverage.gaps` are the parts that could not be searched. They go to standard error, since standard output is only for records.
-      if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
-    } finally {
-      await printer.close()
-    }
-    if (!given.json) for (const note of printer.uncommitted.notes()) io.printError(`Note: ${note}; --json marks them`)
+    const outcome = await runBrowseJob(await CommandCluster.find(context), createJob(context, plan))
+    const { notes, coverage, formatHints, uncommittedNotes, isCut } = outcome
+    for (const hint of formatHints) io.printError(`Note: ${describeHint(hint, hintStyle)}`)
+    for (const note of notes) io.printError(`Note: ${withoutControls(note)}`)
+    // `coverage.gaps` are the parts that could not be searched. They go to standard error, since standard output is only for records.
+    if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
+    if (!given.json) for (const note of uncommittedNotes) io.printError(`Note: ${note}; --json marks them`)
     if (isCut) {
       const subject = savedView === undefined ? 'matches' : 'records of the view'
       io.printError(`Note: these are only the newest ${newestDefault} ${subject}; add --newest COUNT or --from earliest`)
@@ -122,43 +87,43 @@ function planBrowse(context: Context, savedView: BrowsedView | undefined) {
 type BrowsePlan = ReturnType<typeof planBrowse>
 
 /** Prints the records as they are found, or in a view's order. A view's columns apply unless `--json` or `--values` is given. */
-function createPrinter({ given, io }: Context, { target, savedView, selection }: BrowsePlan): BrowsePrinter {
+function choosePrintSettings({ given }: Context, { target, savedView, selection, usesDefaultLimit }: BrowsePlan): PrintSettings {
   const isSet = typeof target !== 'string'
   // The newest matches are already in order.
   const orderOfSet = isSet && selection.newest === null ? { by: 'timestamp', descending: false } : undefined
   const { columns = null, clock } = savedView?.view ?? {}
   const plainStyle = given.values ? 'values' : given.json ? 'json' : 'text'
   const hasTable = plainStyle === 'text' && columns !== null && clock !== undefined
-  return new BrowsePrinter(io, {
+  return {
     style: hasTable ? { columns, timeZone: clock.timeZone, isSet } : plainStyle,
     order: savedView?.order ?? orderOfSet,
     hasFilter: selection.filter !== null,
     hintedFields: savedView?.fields,
-  })
+    printedMax: usesDefaultLimit ? newestDefault : undefined,
+  }
 }
 
-async function connect(
-  context: Context,
-  { target, savedView, selection }: BrowsePlan,
-): Promise<BrowseRequest | BrowseSetRequest> {
+function createJob(context: Context, plan: BrowsePlan): BrowseJob {
   const { given, io } = context
-  const cluster = await CommandCluster.find(context)
-  const choicesByTopic = new Map(
-    savedView?.view.decoders?.map(it => [
-      it.topic,
-      { 'key-decoder': given['key-decoder'] ?? it.keyDecoder, 'value-decoder': given['value-decoder'] ?? it.valueDecoder },
-    ]),
-  )
-  const decodeWith = (source: OpenCluster) => (topic: string) =>
-    selectDecoding(choicesByTopic.get(topic) ?? savedView?.decoders ?? given, source, topic)
-  const common = { signal: io.signal, threads: io.scanThreads, watched: savedView?.fields }
-  if (typeof target === 'string') {
-    const source = await openCluster(cluster, [target])
-    return { ...common, client: source.client, decoding: decodeWith(source)(target), selection: { topic: target, ...selection } }
+  const { target, savedView, selection } = plan
+  const progressPrinter = createProgressPrinter(context)
+  return {
+    target,
+    selection,
+    settings: choosePrintSettings(context, plan),
+    decoders: savedView?.decoders ?? given,
+    decodersByTopic: new Map(
+      savedView?.view.decoders?.map(it => [
+        it.topic,
+        { 'key-decoder': given['key-decoder'] ?? it.keyDecoder, 'value-decoder': given['value-decoder'] ?? it.valueDecoder },
+      ]),
+    ),
+    async write(data) {
+      await io.write(data)
+      // No progress line is needed while records are being printed.
+      progressPrinter.postpone()
+    },
+    onProgress: (scanned, offsetCount) =>
+      progressPrinter.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsetCount)}`),
   }
-  const source = await openTopicSet(cluster, target)
-  const createDecoding = decodeWith(source)
-  // An invalid decoder fails before any topic is read.
-  for (const topic of ['', ...choicesByTopic.keys()]) createDecoding(topic)
-  return { ...common, client: source.client, createDecoding, selection: { topics: source.topics, ...selection } }
 }

@@ -36,6 +36,8 @@ export interface CommandDecoders {
   readonly schemas: SchemaSources
   /** Registers a decoder file named on the command line, and returns its decoder name, `custom:NAME`. Throws CommandFailure. */
   addFile(path: string): string
+  /** Throws CommandFailure if there is no such decoder. */
+  checkChoice(choice: string | undefined): ChosenDecoder
   /**
    * Creates the decoding of a topic from the choices for its keys and values. A choice is never interpreted as a path here.
    * Throws CommandFailure.
@@ -92,6 +94,7 @@ export function commandDecoders(
   const sources = { schemas, glue, local: localSchemas, custom: findCustomDecoder }
   return {
     schemas: sources,
+    checkChoice,
     addFile(typedPath) {
       const path = resolve(typedPath)
       loadOrFail(() => getDecoderByPath(path).load())

@@ -13,13 +13,17 @@ import { openCluster } from '../../connection/open-cluster.ts'
 import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { selectDecoding, toDecoderInput } from './selection-options.ts'
-import { listDecodersOfSet, openTopicSet } from './topic-set-options.ts'
+import { listDecodersOfSet, openTopicSet, type TypedTopicSet } from './topic-set-options.ts'
 
 type StatsRequest = Omit<InputOf<'records.stats'>, 'connection' | 'topic' | 'keyDecoder' | 'valueDecoder'>
 
 export type ReadStats = (onProgress: (stats: FieldStats) => void) => Promise<FieldStats>
 
-export async function openStats(cluster: CommandCluster, target: string | TopicSet, request: StatsRequest): Promise<ReadStats> {
+export async function openStats(
+  cluster: CommandCluster,
+  target: string | TypedTopicSet,
+  request: StatsRequest,
+): Promise<ReadStats> {
   const { given, io } = cluster.context
   const { secretsHolder } = cluster.resolved
   if (secretsHolder !== undefined) return await openStatsInApp(connectToApp(secretsHolder), cluster, target, request)
@@ -42,7 +46,7 @@ export async function openStats(cluster: CommandCluster, target: string | TopicS
 async function openStatsInApp(
   app: AppCalls,
   { context: { given, io } }: CommandCluster,
-  target: string | TopicSet,
+  target: string | TypedTopicSet,
   request: StatsRequest,
 ): Promise<ReadStats> {
   const { connection } = app

@@ -1,5 +1,6 @@
 // The options with which `browse` and `stats` read several topics.
 import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
+import { topicNameProblem } from '../../../../broker-core/kafka/model/topic-name.ts'
 import type { TopicSet } from '../../../contract/topic-set.ts'
 import type { RecordSelection } from '../../../records/search/record-selection.ts'
 import { listTopicsInSet, selectTopicsInSet } from '../../../records/topic-set/list-topics.ts'
@@ -21,8 +22,11 @@ export const topicSetOptions = {
 
 type Context = Pick<CommandContext<typeof topicSetOptions>, 'given' | 'rest'>
 
+/** `furtherWords` are the topics that follow the first after a space. Each may instead be the rest of an unquoted query. */
+export type TypedTopicSet = TopicSet & { readonly furtherWords?: readonly string[] }
+
 /** Returns the name of a single topic, or a set. A pattern is always a set, so that its output doesn't depend on the cluster. */
-export function parseTopicOrSet(context: Context, fallback?: string | TopicSet): string | TopicSet {
+export function parseTopicOrSet(context: Context, fallback?: string | TopicSet): string | TypedTopicSet {
   const { include, 'all-topics': isAll } = context.given
   const names = parseTopics(context)
   if ([names.length > 0, include !== undefined, isAll].filter(Boolean).length > 1)
@@ -34,10 +38,25 @@ export function parseTopicOrSet(context: Context, fallback?: string | TopicSet):
     topicMatcher(include)
     return { kind: 'pattern', pattern: include }
   }
-  if (names.length > 1) return { kind: 'names', names }
+  if (names.length > 1) {
+    const { given, rest } = context
+    const furtherWords = parseTopics({ given: { ...given, topic: [] }, rest: rest.slice(given.topic.length > 0 ? 0 : 1) })
+    const invalidName = furtherWords.find(word => topicNameProblem(word) !== undefined)
+    if (invalidName !== undefined)
+      throw new UsageFailure(adviseQuoting(`${JSON.stringify(invalidName)} is not a valid topic name`))
+    return { kind: 'names', names, furtherWords }
+  }
   const target = names[0] ?? fallback
   if (target === undefined) throw new UsageFailure('name a topic')
   return target
+}
+
+const adviseQuoting = (problem: string): string =>
+  withoutControls(`${problem}; if it is part of a query, quote the whole query, as in --query 'Lagos total>300'`)
+
+function assertFurtherWordsAreTopics({ furtherWords = [] }: TypedTopicSet, exists: (topic: string) => boolean): void {
+  const unknownName = furtherWords.find(word => !exists(word))
+  if (unknownName !== undefined) throw new CommandFailure(adviseQuoting(`topic ${unknownName} does not exist`))
 }
 
 export function assertAppliesToSet({ start, partitions }: Pick<RecordSelection, 'start' | 'partitions'>): void {
@@ -47,16 +66,22 @@ export function assertAppliesToSet({ start, partitions }: Pick<RecordSelection, 
 }
 
 /** Connects, and replaces the set with the names of its topics. Fails if it has none. */
-export async function openTopicSet(cluster: CommandCluster, set: TopicSet): Promise<OpenCluster & { readonly topics: TopicSet }> {
+export async function openTopicSet(
+  cluster: CommandCluster,
+  set: TypedTopicSet,
+): Promise<OpenCluster & { readonly topics: TopicSet }> {
   const source = await openCluster(cluster, set.kind === 'names' ? [...new Set(set.names)] : [])
+  assertFurtherWordsAreTopics(set, topic => source.client.cluster().topics.get(topic)?.error === 'NONE')
   const names = requireTopics(await listTopicsInSet(source.client, set, cluster.context.io.signal), set)
   return { ...source, topics: { kind: 'names', names } }
 }
 
 /** The same for a set that the app reads. Its calls take the decoders for each topic. */
-export async function listDecodersOfSet(app: AppCalls, set: TopicSet, given: Parameters<typeof toDecoderInput>[0]) {
+export async function listDecodersOfSet(app: AppCalls, set: TypedTopicSet, given: Parameters<typeof toDecoderInput>[0]) {
   const fetchTopics = async () =>
     (await app.call('topics.names', { connection: app.connection })).map(name => ({ name, isInternal: isInternalTopic(name) }))
+  const existing = (set.furtherWords?.length ?? 0) > 0 ? await fetchTopics() : []
+  assertFurtherWordsAreTopics(set, topic => existing.some(it => it.name === topic))
   const names = requireTopics(await selectTopicsInSet(set, fetchTopics), set)
   return { topics: { kind: 'names', names } as const, decoders: names.map(topic => ({ topic, ...toDecoderInput(given) })) }
 }

@@ -33,7 +33,7 @@ export const toPoison = (verdict: FormatVerdict): Poison | undefined =>
 type CreateDecoding = (choice: DecodingChoice, format: TopicFormat) => PartDecoding
 
 /** These decoder choices leave the exact format or schema open, so parts are still compared with the topic's usual format. */
-const inexactDecoders: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
+export const inexactDecoders: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
 
 /** Creates a topic's decoding (the functions that decode its records with the chosen decoders), and extends it with the check. */
 export function addPoisonCheck(

@@ -7,8 +7,7 @@ import * as fc from 'fast-check'
 import { onTestFinished } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { browseRecords } from '../../../../src-main/records/browse/browse-records.ts'
-import { BrowsePrinter } from '../../../../src-main/cli/own/records/browse-printer.ts'
-import type { CommandIo } from '../../../../src-main/cli/shell/io.ts'
+import { BrowsePrinter } from '../../../../src-main/records/browse/browse-printer.ts'
 import { contract } from '../../../../src-main/contract/contract.ts'
 import { compareTopicNames } from '../../../../src-main/contract/topic-set.ts'
 import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
@@ -190,7 +189,7 @@ export async function print(source: ScanSource, input: object) {
   let text = ''
   const write = async (bytes: string | Uint8Array) => void (text += Buffer.from(bytes).toString())
   const settings = { style: 'json', order: undefined, hasFilter: selection.filter !== null, hintedFields: undefined } as const
-  const printer = new BrowsePrinter({ write } as CommandIo, settings)
+  const printer = new BrowsePrinter({ write, signal: source.signal }, settings)
   const outcome = await browseRecords({ ...source, ...fewSamples, selection, decoding: createDecoding('t') }, () => true, {
     task: printer.task,
     onOutput: (...step) => printer.addLines(...step),

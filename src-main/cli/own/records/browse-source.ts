@@ -1,0 +1,91 @@
+// Prints the records that `browse` has selected, either through the running app or in this process.
+import type { BrowseItem, PrintedOutcome } from '../../../contract/views/browse.ts'
+import { type PrintSettings, printRecords } from '../../../records/browse/print-records.ts'
+import type { RecordSelection } from '../../../records/search/record-selection.ts'
+import type { CommandCluster } from '../../connection/command-cluster.ts'
+import { type OpenCluster, openCluster, openWithoutCluster } from '../../connection/open-cluster.ts'
+import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
+import { CommandFailure } from '../../shell/failure.ts'
+import type { CommandIo } from '../../shell/io.ts'
+import { type parseSelection, type SelectionFlags, selectDecoding, toDecoderInput } from './selection-options.ts'
+import { listDecodersOfSet, openTopicSet, type TypedTopicSet } from './topic-set-options.ts'
+
+type ParsedSelection = ReturnType<typeof parseSelection>
+type DecoderFlags = Pick<SelectionFlags, 'key-decoder' | 'value-decoder'>
+
+export interface BrowseJob {
+  readonly target: string | TypedTopicSet
+  readonly selection: Omit<ParsedSelection, 'start' | 'partitions'> &
+    Pick<RecordSelection, 'start' | 'partitions'> &
+    Partial<Pick<RecordSelection, 'isolation'>>
+  readonly settings: PrintSettings
+  /** For the topics that `decodersByTopic` doesn't list. */
+  readonly decoders: DecoderFlags
+  readonly decodersByTopic: ReadonlyMap<string, DecoderFlags>
+  readonly write: CommandIo['write']
+  readonly onProgress: (scanned: number, offsetCount: number) => void
+}
+
+export function runBrowseJob(cluster: CommandCluster, job: BrowseJob): Promise<PrintedOutcome> {
+  const { secretsHolder } = cluster.resolved
+  return secretsHolder === undefined ? browseHere(cluster, job) : browseInApp(connectToApp(secretsHolder), cluster, job)
+}
+
+const findDecoders = (job: BrowseJob, topic: string): DecoderFlags => job.decodersByTopic.get(topic) ?? job.decoders
+
+async function browseHere(cluster: CommandCluster, job: BrowseJob): Promise<PrintedOutcome> {
+  const { target, selection, settings, write, onProgress } = job
+  const { io } = cluster.context
+  const decodeWith = (source: OpenCluster) => (topic: string) => selectDecoding(findDecoders(job, topic), source, topic)
+  const common = { signal: io.signal, threads: io.scanThreads, onProgress }
+  if (typeof target === 'string') {
+    const source = await openCluster(cluster, [target])
+    const request = { ...common, client: source.client, decoding: decodeWith(source)(target) }
+    return await printRecords({ ...request, selection: { topic: target, ...selection } }, settings, write)
+  }
+  const source = await openTopicSet(cluster, target)
+  const createDecoding = decodeWith(source)
+  // An invalid decoder fails before any topic is read.
+  for (const topic of ['', ...job.decodersByTopic.keys()]) createDecoding(topic)
+  const request = { ...common, client: source.client, createDecoding }
+  return await printRecords({ ...request, selection: { topics: source.topics, ...selection } }, settings, write)
+}
+
+async function browseInApp(app: AppCalls, { context }: CommandCluster, job: BrowseJob): Promise<PrintedOutcome> {
+  const { target, settings } = job
+  const { partitions, untilOffset, newest, isolation, ...selection } = job.selection
+  // The app would show the records of an unknown decoder in hex.
+  const { decoders: known } = await openWithoutCluster(context)
+  for (const flags of [job.decoders, ...job.decodersByTopic.values()])
+    for (const choice of [flags['key-decoder'], flags['value-decoder']]) known.checkChoice(choice)
+  const isSet = typeof target !== 'string'
+  const names = isSet ? (await listDecodersOfSet(app, target, job.decoders)).topics.names : [target]
+  const decoders = names.map(topic => ({ topic, ...toDecoderInput(findDecoders(job, topic)) }))
+  const { hasFilter: _hasFilter, ...format } = settings
+  const lines = { ...format, decoders, isSet, isolation, untilOffset, newest }
+  const outputFailed = new AbortController()
+  const signal = AbortSignal.any([context.io.signal, outputFailed.signal])
+  let lastWrite = Promise.resolve()
+  // The result resolves when the output can take the next item.
+  const onItem = (item: BrowseItem): unknown => {
+    if (item.kind === 'progress') job.onProgress(item.scanned, item.offsetCount)
+    if (item.kind === 'lines')
+      lastWrite = lastWrite
+        .then(() => (outputFailed.signal.aborted ? undefined : job.write(item.text)))
+        .catch((error: unknown) => outputFailed.abort(error))
+    return lastWrite
+  }
+  const input = {
+    ...selection,
+    partitions: partitions && [...partitions],
+    connection: app.connection,
+    topic: names[0] ?? '',
+    lines,
+  }
+  const [result] = await Promise.allSettled([app.run('records.browse', input, { signal, onItem })])
+  await lastWrite
+  outputFailed.signal.throwIfAborted()
+  if (result.status === 'fulfilled' && result.value.kind === 'printed') return result.value
+  if (result.status === 'rejected' && !signal.aborted) throw result.reason
+  throw new CommandFailure('partial result: the search was interrupted')
+}

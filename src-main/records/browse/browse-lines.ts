@@ -1,0 +1,110 @@
+import type { ViewOrder } from '../../contract/calls/view-layout.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { keyAndValue } from '../reading/missing-schemas.ts'
+import { defineTask, type OpenTopic } from '../scan-workers/scan-task.ts'
+import { withoutControls } from '../../shared/text/shell-text.ts'
+import { LineCollector, type Lines } from '../../transfer/export/line-collector.ts'
+import { createViewCells, listColumnTitles, withTopicColumn } from '../../transfer/export/view-cells.ts'
+import { addPoisonReason, formatRecord, formatValue, isShown } from './browse-records.ts'
+import { addPoisonCounts, type PoisonCount, PoisonWatch } from './poison-watch.ts'
+
+/** A view's columns, which are separated by tabs. */
+interface Table {
+  readonly columns: readonly string[]
+  readonly timeZone: string
+  readonly isSet: boolean
+}
+
+export interface LineSettings {
+  readonly style: 'text' | 'json' | 'values' | Table
+  readonly order: ViewOrder | undefined
+  readonly hasFilter: boolean
+  readonly hintedFields: readonly string[] | undefined
+}
+
+export interface BrowsedLines extends Lines {
+  /** The keys and values that are shown in hex because they could not be decoded. */
+  readonly failures: { readonly count: number; readonly first: string } | undefined
+  readonly poison: PoisonCount | undefined
+}
+
+const listColumns = ({ columns, isSet }: Table) => (isSet ? withTopicColumn(columns) : columns)
+const joinCells = (row: readonly (string | number | null)[]) => row.map(cell => withoutControls(String(cell ?? ''))).join('\t')
+
+export const formatTableHeader = (table: Table): string => joinCells(listColumnTitles(listColumns(table)))
+
+/** The returned function gives undefined for a record that has no line. */
+function createFormat(style: LineSettings['style'], origin: OpenTopic, onFailure: (problem: string) => void) {
+  const { decoding } = origin
+  const cells = typeof style === 'string' ? undefined : createViewCells(listColumns(style), decoding, style.timeZone)
+  return (partition: number, record: LogRecord, poison?: string): string | undefined => {
+    // A damaged record has no fields to put into columns.
+    if (cells !== undefined && record.damage === undefined) return joinCells(cells.whole(partition, record))
+    const found = { topic: decoding.topic, partition, record, origin }
+    if (style === 'values') return formatValue(found, decoding, onFailure)
+    return formatRecord(
+      poison === undefined ? addPoisonReason(found) : { ...found, poison },
+      decoding,
+      style === 'json',
+      onFailure,
+    )
+  }
+}
+
+/** Turns the matches of `browse` into its output. */
+export const browseTask = defineTask<LineSettings, BrowsedLines>('browse', settings => ({
+  matchParts: keyAndValue,
+  hintedFields: settings.hintedFields,
+  flushBytes: 1,
+  createCollector(topic) {
+    let failures: BrowsedLines['failures']
+    let poison: BrowsedLines['poison']
+    const { style } = settings
+    const format = createFormat(style, topic, problem => {
+      failures = { count: (failures?.count ?? 0) + 1, first: failures?.first ?? problem }
+    })
+    // The user who searches for poison records needs no note about them.
+    const watch = topic.search.filter.hasPoisonTerm ? undefined : new PoisonWatch(topic.decoding)
+    const keyResult = style === 'text' || style === 'json' ? 'decoded' : 'unknown'
+    const valueResult = typeof style === 'string' ? 'decoded' : 'unknown'
+    const formatAndJudge = (partition: number, record: LogRecord) => {
+      const failuresBefore = failures
+      const line = format(partition, record)
+      const failuresAfter = failures
+      const reason =
+        failuresAfter === failuresBefore
+          ? watch?.describe(record, keyResult, valueResult)
+          : watch?.describe(record, 'failed', 'failed')
+      if (reason === undefined || reason === '') return line
+      const { offset, timestampMs } = record
+      poison = addPoisonCounts(poison, {
+        count: 1,
+        first: { topic: topic.decoding.topic, partition, offset, timestampMs, reason },
+      })
+      if (style !== 'json') return line
+      const markedLine = format(partition, record, reason)
+      // Formatting the record again must not count its failures twice.
+      failures = failuresAfter
+      return markedLine
+    }
+    const lines = new LineCollector(topic, { order: settings.order, readsInPlace: false }, (out, partition, record) => {
+      const line = isShown(record, settings) ? formatAndJudge(partition, record) : undefined
+      if (line !== undefined) out.text(`${line}\n`)
+      return line !== undefined
+    })
+    return {
+      readsInPlace: false,
+      ...(watch !== undefined && { prepare: () => watch.loadUsualFormats() }),
+      add: (partition, record) => lines.add(partition, record),
+      get sizeBytes() {
+        return lines.sizeBytes
+      },
+      take() {
+        const taken = { ...lines.take(), failures, poison }
+        failures = undefined
+        poison = undefined
+        return taken
+      },
+    }
+  },
+}))

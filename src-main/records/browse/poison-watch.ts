@@ -1,0 +1,118 @@
+// Finds the poison records among those that `browse` prints. The verdict is the UI's. This file only avoids its two costs: the download
+// of a sample of the topic, and a second decoding of every record.
+import { isUtf8 } from 'node:buffer'
+import { customNameOf } from '../../contract/decoders.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { isNumberSize } from '../../formats/decoders/schemas/schema-ids.ts'
+import { glueVersionByte } from '../../formats/decoders/schemas/write-envelope.ts'
+import type { RecordToDecode } from '../../formats/decoders/topic-format/guess.ts'
+import { inexactDecoders } from '../../formats/decoders/topic-format/poison-check.ts'
+import { notSampled } from '../../formats/decoders/topic-format/usual-format-cache.ts'
+import { isJsonText } from '../../formats/json/json-bytes.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
+import { formatCount } from '../../shared/text/numbers.ts'
+import { describePoison } from '../messages/find-poison.ts'
+import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
+
+/** What printing has shown about a key or value. It is `unknown` if the output doesn't have that part. */
+export type DecodeResult = 'decoded' | 'failed' | 'unknown'
+
+const isValidJson = (bytes: Uint8Array): boolean => isJsonText(bytes) && isUtf8(bytes)
+
+/** The magic bytes of all registries are at most this. */
+const magicByteMax = glueVersionByte
+
+/** Judges the records of one topic. */
+export class PoisonWatch {
+  readonly #decoding: Decoding
+  #usualFormats = notSampled
+
+  constructor(decoding: Decoding) {
+    this.#decoding = decoding
+  }
+
+  /** Without this, a record is poison only if it contradicts a chosen decoder or its own schema. */
+  async loadUsualFormats(): Promise<void> {
+    this.#usualFormats = await this.#decoding.loadUsualFormats()
+  }
+
+  /** Returns why the record is poison, or an empty string. Allocates nothing for healthy JSON, Avro or text. */
+  describe(record: LogRecord, key: DecodeResult, value: DecodeResult): string {
+    const isSuspect = this.#isSuspect(record, 'key', key) || this.#isSuspect(record, 'value', value)
+    return isSuspect ? describePoison(record, this.#decoding) : ''
+  }
+
+  #isSuspect(record: LogRecord, part: PayloadPart, result: DecodeResult): boolean {
+    const bytes = record[part]
+    if (bytes === null || bytes.length === 0) return false
+    if (result === 'failed') return true
+    const decoder = this.#decoding.origin.choice[part]
+    if (!inexactDecoders.has(decoder)) return isSuspectForDecoder(decoder, bytes, result)
+    const usual = this.#usualFormats[part]
+    if (usual.kind === 'json') return !isValidJson(bytes) || decoder === 'avro' || decoder === 'protobuf'
+    const envelope = this.#decoding.shortcuts[part].findEnvelope(bytes, record.headers)
+    if (envelope === undefined) return usual.kind === 'framed' || (bytes[0] as number) <= magicByteMax
+    const wasDecodedWithSchema = result === 'decoded' && decoder !== 'hex' && !isNumberSize(bytes.length)
+    const expectsAvroJson = 'avroEncoding' in usual && usual.avroEncoding === 'JSON'
+    // Only for Avro does decoding prove that the bytes match their schema.
+    return !wasDecodedWithSchema || expectsAvroJson || envelope.layout.format !== 'avro'
+  }
+}
+
+/** These decoders also validate what they have decoded. */
+const validatingDecoder = /(?:^|>)(?:json$|subject$|schema:)/
+
+function isSuspectForDecoder(decoder: string, bytes: Uint8Array, result: DecodeResult): boolean {
+  if (decoder === 'json') return !isValidJson(bytes)
+  // A custom decoder may keep state, so a further call could change the output.
+  if (result === 'unknown') return customNameOf(decoder) === undefined
+  return validatingDecoder.test(decoder)
+}
+
+/** Next to this many records, the sample is a small download. */
+const comparedRecordsMax = 1_000
+
+/** Whether these records justify sampling their topic. They don't if they are intact, and have the format of its oldest records. */
+export async function needsSample(records: readonly LogRecord[], decoding: Decoding): Promise<boolean> {
+  if (records.length > comparedRecordsMax) return true
+  const listFormats = (part: PayloadPart, compared: readonly RecordToDecode[]) =>
+    compared.flatMap(record => {
+      const bytes = record[part]
+      if (bytes === null || bytes.length === 0) return []
+      const { kind } = decoding.classify(part, bytes, record)
+      // The schemas of the oldest records need not be loaded.
+      return kind === 'unknown' ? 'framed' : kind
+    })
+  if (listFormats('value', records).some(kind => kind.startsWith('broken'))) return true
+  const compared = [...records, ...(await decoding.origin.format.readOldestRecords())]
+  return keyAndValue.some(part => new Set(listFormats(part, compared)).size > 1)
+}
+
+interface PoisonRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly timestampMs: number
+  readonly reason: string
+}
+
+export interface PoisonCount {
+  readonly count: number
+  /** The oldest, so that it doesn't depend on the order in which partitions are read. */
+  readonly first: PoisonRecord
+}
+
+const compareAge = (a: PoisonRecord, b: PoisonRecord): number =>
+  a.timestampMs - b.timestampMs || a.topic.localeCompare(b.topic, 'en') || a.partition - b.partition || a.offset - b.offset
+
+export const addPoisonCounts = (sum: PoisonCount | undefined, next: PoisonCount): PoisonCount =>
+  sum === undefined
+    ? next
+    : { count: sum.count + next.count, first: compareAge(sum.first, next.first) <= 0 ? sum.first : next.first }
+
+export function describePoisonCount({ count, first: { topic, partition, offset, reason } }: PoisonCount): string {
+  const position = `in ${topic}, partition ${partition}, at offset ${offset}`
+  return count === 1
+    ? `1 of these records is a poison record, ${position}. ${reason} To list such records, use --query is:poison`
+    : `${formatCount(count)} of these records are poison records. The first is ${position}. ${reason} To list them, use --query is:poison`
+}

@@ -1,0 +1,37 @@
+// Produces the output of the `browse` command, either in its own process or in a worker of the app.
+import type { PrintedOutcome } from '../../contract/views/browse.ts'
+import type { LineSettings } from './browse-lines.ts'
+import { BrowsePrinter, type WriteOutput } from './browse-printer.ts'
+import { browseRecords, type BrowseRequest, type BrowseSetRequest } from './browse-records.ts'
+
+export interface PrintSettings extends LineSettings {
+  /** Prints only this many of the newest matches. Selecting one more shows whether there are others. */
+  readonly printedMax: number | undefined
+}
+
+export async function printRecords(
+  request: BrowseRequest | BrowseSetRequest,
+  { printedMax, ...settings }: PrintSettings,
+  write: WriteOutput,
+): Promise<PrintedOutcome> {
+  const printer = new BrowsePrinter({ write, signal: request.signal }, settings)
+  let isCut = false
+  try {
+    const outcome = await browseRecords(
+      { ...request, watched: settings.hintedFields, onTopicEnd: topic => printer.endTopic(topic) },
+      async found => {
+        // The newest matches arrive all at once, oldest first.
+        const records = printedMax === undefined ? found : found.slice(-printedMax)
+        isCut = records.length < found.length
+        await printer.addRecords(records)
+        return true
+      },
+      { task: printer.task, onOutput: (lines, partition, topic) => printer.addLines(lines, partition, topic) },
+    )
+    await printer.finish()
+    const notes = [...outcome.notes, ...printer.decodeFailures.notes(), ...printer.listPoisonNotes()]
+    return { ...outcome, notes, uncommittedNotes: printer.uncommitted.notes(), isCut }
+  } finally {
+    await printer.close()
+  }
+}

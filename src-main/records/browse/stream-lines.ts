@@ -1,0 +1,60 @@
+import { streamEmitted } from '../../base/calls/emitted.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import type { BrowseItem } from '../../contract/views/browse.ts'
+import type { TopicSetSource } from '../topic-set/selected-topics.ts'
+import type { PassContext } from '../topic-set/topic-pass.ts'
+import { printRecords } from './print-records.ts'
+
+type Request = ParsedOf<'records.browse'>
+
+interface QueuedItem {
+  readonly item: BrowseItem
+  readonly onRead?: () => void
+}
+
+const progressIntervalMs = 500
+
+/** Serves `records.browse` for the command. The scan pauses until its last lines have been read. */
+export async function* streamLines(
+  { topic, partitions, start, untilMs, filter }: Request,
+  { decoders, isSet, isolation, untilOffset, newest, style, order, hintedFields, printedMax }: NonNullable<Request['lines']>,
+  source: TopicSetSource & PassContext,
+): AsyncGenerator<BrowseItem, void> {
+  const { client, createDecoding, threads } = source
+  const names = decoders.map(it => it.topic)
+  const selection = { partitions, start, untilMs, filter, isolation, untilOffset, newest }
+  const target = isSet
+    ? { createDecoding, selection: { ...selection, topics: { kind: 'names', names } as const } }
+    : { decoding: createDecoding(topic), selection: { ...selection, topic } }
+  const settings = { style, order, hintedFields, printedMax, hasFilter: filter !== null }
+  const print = async (emit: (queued: QueuedItem) => void, signal: AbortSignal) => {
+    const write = async (data: string | Uint8Array) => {
+      signal.throwIfAborted()
+      // The data always ends with a whole line, so no character is split.
+      const text = typeof data === 'string' ? data : Buffer.from(data).toString()
+      await new Promise<void>(resolve => {
+        const resume = () => {
+          signal.removeEventListener('abort', resume)
+          resolve()
+        }
+        signal.addEventListener('abort', resume)
+        emit({ item: { kind: 'lines', text }, onRead: resume })
+      })
+    }
+    let progressDueMs = 0
+    const onProgress = (scanned: number, offsetCount: number) => {
+      const nowMs = client.env.clock.monotonicMs()
+      if (nowMs < progressDueMs) return
+      progressDueMs = nowMs + progressIntervalMs
+      emit({ item: { kind: 'progress', scanned, offsetCount } })
+    }
+    await client.refresh(names, { signal })
+    const outcome = await printRecords({ ...target, client, threads, signal, onProgress }, settings, write)
+    signal.throwIfAborted()
+    emit({ item: { kind: 'printed', ...outcome } })
+  }
+  for await (const { item, onRead } of streamEmitted(source.signal, print)) {
+    yield item
+    onRead?.()
+  }
+}

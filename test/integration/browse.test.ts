@@ -1,0 +1,153 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createClient } from '../../broker-core/client/connect-cluster.ts'
+import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
+import { OutputClosed } from '../../src-main/base/process/output-closed.ts'
+import type { CommandIo } from '../../src-main/cli/shell/io.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+
+type Value = string | Uint8Array | null
+
+const repeat = (count: number, create: (index: number) => Value) => Array.from({ length: count }, (_, index) => create(index))
+const order = (index: number) => JSON.stringify({ id: index, city: index % 2 === 0 ? 'Lagos' : 'Zürich' })
+const avro = (index: number) => Uint8Array.of(0, 0, 0, 0, 1, (index % 60) * 2)
+const schema = JSON.stringify({ type: 'record', name: 'Payment', fields: [{ name: 'cents', type: 'int' }] })
+
+const topics: Record<string, Value[]> = {
+  orders: repeat(3_000, order),
+  broken: [...repeat(200, order), '{"id":', null, 'oops', order(1)],
+  mixed: repeat(200, index => (index % 2 === 0 ? order(index) : 'text')),
+  deleted: repeat(200, index => (index % 2 === 0 ? order(index) : null)),
+  payments: repeat(200, avro),
+  truncated: [...repeat(200, avro), Uint8Array.of(0, 0, 0, 0, 1, 0x80), avro(1)],
+  burst: [...repeat(200, avro), ...repeat(25, order)],
+}
+
+const savedViews = `
+format: 3
+views:
+  - { name: Lagos, topic: orders, query: 'city:Lagos', columns: [offset, city], order: id desc }
+`
+const { version } = JSON.parse(readFileSync(join(projectFolder, 'package.json'), 'utf8')) as { version: string }
+
+let broker: ProxiedBroker
+let serve: ServeProcess
+let configFile = ''
+
+beforeAll(async () => {
+  ;[broker, serve] = await Promise.all([startProxiedBroker({ requiresPassword: id => id !== 'test' }), startServe()])
+  configFile = join(serve.dataFolder, 'client.properties')
+  const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="secret";'
+  writeFileSync(configFile, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${login}\n`)
+  writeFileSync(join(serve.dataFolder, 'saved.yaml'), savedViews)
+  const app = await connectWorkbench(serve.workbench)
+  await app.call('connections.add', {
+    name: 'staging',
+    bootstrap: [broker.bootstrap],
+    security: { protocol: 'sasl-plaintext', mechanism: 'PLAIN', username: 'ann' },
+    secrets: { password: 'secret' },
+  })
+  app.close()
+  const client = createClient({ bootstrap: broker.bootstrap, clientId: 'test' }, steadyEnv({ write: () => undefined }))
+  const producer = new KafkaProducer({}, client)
+  for (const [topic, values] of Object.entries(topics)) {
+    await runHere(['topics', '--create', '--topic', topic, '--partitions', '1'])
+    await Promise.all(values.map((value, index) => producer.send({ topic, key: `k${index}`, value })))
+  }
+  await producer.close()
+  await client.close()
+})
+
+afterAll(async () => {
+  await Promise.all([broker.close(), serve.stop()])
+  removeDataFolder(serve.dataFolder)
+})
+
+const run = (words: readonly string[], io: Partial<CommandIo> = {}) =>
+  runCli(words, '', { dataDirectory: serve.dataFolder, version, ...io })
+const runHere = (words: readonly string[]) =>
+  run([...words, '--bootstrap-server', broker.bootstrap, '--command-config', configFile])
+const runInApp = (words: readonly string[], io?: Partial<CommandIo>) => run([...words, '-c', 'staging'], io)
+
+describe('with a password that only the app has', () => {
+  it.each([
+    ['orders', 0],
+    ['orders --from earliest', 0],
+    ['orders --offsets 5..9 --json', 0],
+    ['orders --query Lagos --values', 0],
+    ['orders --newest 0', 0],
+    ['broken --from earliest --json', 0],
+    ['orders --value-decoder int64', 0],
+    ['orders mixed --from earliest', 0],
+    ['--include mix.* --newest 3', 0],
+    ['--view Lagos', 0],
+    ['orders,absent', 1],
+    ['absent', 1],
+    ['orders --partition 7', 1],
+    ['orders --value-decoder custom:absent', 1],
+  ])('browse %s prints the same as in its own process', async (line, status) => {
+    const words = ['browse', ...line.split(' ')]
+    const expected = await runHere(words)
+    expect(expected.status).toBe(status)
+    expect(await runInApp(words)).toEqual(expected)
+  })
+
+  it('a closed output ends the command without an error', async () => {
+    const write = () => Promise.reject(new OutputClosed())
+    expect(await runInApp(['browse', 'orders', '--from', 'earliest'], { write })).toEqual({ status: 0, stdout: '', stderr: '' })
+  })
+})
+
+describe('poison records', () => {
+  const mockPayments = () => mockRegistry([{ id: 1, schema }])
+
+  it.each([
+    [
+      'broken',
+      '2 of these records are poison records. The first is in broken, partition 0, at offset 200. The value is not valid JSON',
+    ],
+    ['truncated', '1 of these records is a poison record, in truncated, partition 0, at offset 200. The value does not match'],
+  ])('in %s get one note, and the same field as with is:poison', async (topic, note) => {
+    const words = ['browse', topic, '--registry', (await mockPayments()).url]
+    const { stdout: listed } = await runHere([...words, '--json', '--query', 'is:poison'])
+    for (const range of [[], ['--from', 'earliest']]) {
+      const { stdout } = await runHere([...words, ...range, '--json'])
+      expect(stdout.split('\n').filter(line => line.includes('"poison"'))).toEqual(listed.trim().split('\n'))
+      for (const style of [[], ['--values']]) {
+        const result = await runHere([...words, ...range, ...style])
+        expect(result).toMatchObject({ status: 0, stdout: expect.not.stringContaining('poison') })
+        expect(result.stderr.split('\n').filter(line => line.includes('is:poison'))).toEqual([expect.stringContaining(note)])
+      }
+    }
+  })
+
+  it('are found even if all of the newest records are poison', async () => {
+    const registry = await mockRegistry([{ id: 1, schema, subject: 'burst-value', version: 1 }])
+    expect((await runHere(['browse', 'burst', '--registry', registry.url])).stderr).toContain('20 of these records are poison')
+  })
+
+  it.each(['orders', 'mixed', 'deleted', 'payments'])('are not reported in %s, with or without the registry', async topic => {
+    const down = await mockRegistry([], (_request, response) => Boolean(response.writeHead(503).end()))
+    for (const { url } of [await mockPayments(), down])
+      for (const range of [[], ['--from', 'earliest']]) {
+        const { status, stdout, stderr } = await runHere(['browse', topic, '--json', '--registry', url, ...range])
+        expect({ status, output: stdout + stderr }).toEqual({ status: 0, output: expect.not.stringContaining('poison') })
+      }
+  })
+})
+
+it.each([
+  ['browse orders --query Lagos total>300', '"total>300" is not a valid topic name'],
+  ['browse --topic orders --query Lagos total', 'topic total does not exist'],
+  ['stats orders --field city --query Lagos total', 'topic total does not exist'],
+])('%s advises quoting the query', async (line, problem) => {
+  const stderr = expect.stringContaining(`${problem}; if it is part of a query, quote`)
+  for (const runCommand of [runHere, runInApp])
+    expect(await runCommand(line.split(' '))).toEqual({ status: 1, stdout: '', stderr })
+})
