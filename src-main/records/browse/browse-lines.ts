@@ -94,7 +94,7 @@ export const browseTask = defineTask<LineSettings, BrowsedLines>('browse', setti
     })
     return {
       readsInPlace: false,
-      ...(watch !== undefined && { prepare: () => watch.loadUsualFormats() }),
+      ...(watch !== undefined && { prepare: (matches: readonly LogRecord[]) => watch.prepare(matches) }),
       add: (partition, record) => lines.add(partition, record),
       get sizeBytes() {
         return lines.sizeBytes

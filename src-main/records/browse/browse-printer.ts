@@ -9,7 +9,7 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { topicsAtOnceMax } from '../topic-set/selected-topics.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { addPoisonCounts, describePoisonCount, needsSample, type PoisonCount } from './poison-watch.ts'
+import { addPoisonCounts, describePoisonCount, type PoisonCount } from './poison-watch.ts'
 import { type BrowsedLines, browseTask, formatTableHeader, type LineSettings } from './browse-lines.ts'
 import { createDecodeFailureCounter } from './browse-records.ts'
 import type { FoundRecord } from './topic-scan.ts'
@@ -63,10 +63,7 @@ export class BrowsePrinter {
   async addRecords(records: readonly FoundRecord[]): Promise<void> {
     const getCollector = cachePerTopic(topic => this.task.createCollector(topic))
     await mapConcurrently([...groupedBy(records, it => it.origin)], topicsAtOnceMax, async ([origin, found]) => {
-      const collector = getCollector(origin)
-      if (collector.prepare === undefined || this.#io.signal.aborted) return
-      const intactRecords = found.map(it => it.record).filter(it => it.damage === undefined)
-      if (await needsSample(intactRecords, origin.decoding)) await collector.prepare()
+      if (!this.#io.signal.aborted) await getCollector(origin).prepare?.(found.map(it => it.record))
     })
     // The sorter needs each partition in offset order.
     const ordered = this.isSorted ? records.toSorted((a, b) => a.record.offset - b.record.offset) : records

@@ -22,18 +22,28 @@ const isValidJson = (bytes: Uint8Array): boolean => isJsonText(bytes) && isUtf8(
 /** The magic bytes of all registries are at most this. */
 const magicByteMax = glueVersionByte
 
+/** Next to this many records, the sample is a small download. */
+const comparedRecordsMax = 1_000
+
 /** Judges the records of one topic. */
 export class PoisonWatch {
   readonly #decoding: Decoding
   #usualFormats = notSampled
+  #preparedCount = 0
 
   constructor(decoding: Decoding) {
     this.#decoding = decoding
   }
 
-  /** Without this, a record is poison only if it contradicts a chosen decoder or its own schema. */
-  async loadUsualFormats(): Promise<void> {
+  /**
+   * Takes records before `describe` does, and returns whether they have led to a sample of the topic. Until then, a record is poison only
+   * if it contradicts a chosen decoder or its own schema.
+   */
+  async prepare(records: readonly LogRecord[]): Promise<boolean> {
+    this.#preparedCount += records.length
+    if (this.#preparedCount <= comparedRecordsMax && !(await needsSample(records, this.#decoding))) return false
     this.#usualFormats = await this.#decoding.loadUsualFormats()
+    return true
   }
 
   /** Returns why the record is poison, or an empty string. Allocates nothing for healthy JSON, Avro or text. */
@@ -69,12 +79,8 @@ function isSuspectForDecoder(decoder: string, bytes: Uint8Array, result: DecodeR
   return validatingDecoder.test(decoder)
 }
 
-/** Next to this many records, the sample is a small download. */
-const comparedRecordsMax = 1_000
-
 /** Whether these records justify sampling their topic. They don't if they are intact, and have the format of its oldest records. */
-export async function needsSample(records: readonly LogRecord[], decoding: Decoding): Promise<boolean> {
-  if (records.length > comparedRecordsMax) return true
+async function needsSample(records: readonly LogRecord[], decoding: Decoding): Promise<boolean> {
   const listFormats = (part: PayloadPart, compared: readonly RecordToDecode[]) =>
     compared.flatMap(record => {
       const bytes = record[part]

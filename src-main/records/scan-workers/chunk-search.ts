@@ -47,8 +47,8 @@ export class ChunkSearch<Output> {
   readonly #collector: Collector<Output>
   readonly #flushBytes: number
   readonly #clock: Clock
-  /** The matches that are waiting for the collector's `prepare`. Undefined once that has finished, or if there is none. */
-  #firstMatches: LogRecord[] | undefined
+  /** The matches that are waiting for the collector's `prepare`. Undefined once it needs no more. */
+  #waitingMatches: LogRecord[] | undefined
   #takenCounts: SearchCounts = emptySummary
   #lastRun: Promise<unknown> = Promise.resolve()
 
@@ -57,7 +57,7 @@ export class ChunkSearch<Output> {
     const search = createSearch(selection, source, task.matchParts, task.hintedFields?.map(parseField))
     this.topic = { ...topic, search, decoding: search.filter.reader.decoding }
     this.#collector = task.createCollector(this.topic)
-    this.#firstMatches = this.#collector.prepare && []
+    this.#waitingMatches = this.#collector.prepare && []
     this.#flushBytes = task.flushBytes
     this.#clock = source.client.env.clock
   }
@@ -73,14 +73,13 @@ export class ChunkSearch<Output> {
   async search(chunk: FetchedChunk, sink?: StepSink<Output>): Promise<ChunkResult<Output>> {
     const collector = this.#collector
     const add = (record: LogRecord) =>
-      this.#firstMatches === undefined ? collector.add(chunk.partition, record) : void this.#firstMatches.push(record)
+      this.#waitingMatches === undefined ? collector.add(chunk.partition, record) : void this.#waitingMatches.push(record)
     const prepareCollector = async () => {
-      const matches = this.#firstMatches ?? []
-      await collector.prepare?.()
-      this.#firstMatches = undefined
-      matches.forEach(add)
+      const matches = this.#waitingMatches ?? []
+      this.#waitingMatches = (await collector.prepare?.(matches)) === false ? [] : undefined
+      for (const record of matches) collector.add(chunk.partition, record)
     }
-    const hasWaitingMatches = () => (this.#firstMatches?.length ?? 0) > 0
+    const hasWaitingMatches = () => (this.#waitingMatches?.length ?? 0) > 0
     const hasRoom = () => collector.sizeBytes < outputBytesMax
     let batchCount = chunk.batches.length
     let searchMs = 0

@@ -38,8 +38,8 @@ export interface TaskRecipe {
 export interface Collector<Output> {
   /** Whether `add` takes records that are valid only during the call. */
   readonly readsInPlace: boolean
-  /** Called once, before the first match is added. Not for a collector that reads in place. */
-  prepare?(): Promise<void>
+  /** Gets each group of matches before `add` does, until it resolves with true. Not for a collector that reads in place. */
+  prepare?(matches: readonly LogRecord[]): Promise<boolean>
   /** Gets each match, and each record with `damage`. */
   add(partition: number, record: LogRecord): void
   /** The approximate size of what `take` would return. */
