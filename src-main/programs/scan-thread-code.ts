@@ -2,7 +2,7 @@
 import { type MessagePort, parentPort } from 'node:worker_threads'
 import { nodeClock } from '../../broker-core/kafka/env/node/clock.ts'
 import { nodeCompression } from '../../broker-core/kafka/env/node/codecs/compression.ts'
-import { browseTask } from '../records/browse/browse-lines.ts'
+import { browseTask } from '../transfer/browse/browse-lines.ts'
 import { matchTask } from '../records/scan-workers/match-task.ts'
 import { serveScanThread } from '../records/scan-workers/serve-scan-thread.ts'
 import { fieldValueTask } from '../records/stats/field-values.ts'

@@ -201,7 +201,7 @@ it.each([
   ['--include tex', 'no topic matches tex'],
   ['--include (', 'invalid regular expression'],
   ['text --all-topics', 'only one of'],
-  ['text avro', 'separated by commas'],
+  ['text total', 'quote the whole query'],
   ['text,avro --offsets 1', 'offsets apply to only one topic'],
   ['--all-topics --partition 0', 'partitions apply to only one topic'],
   ['--include empty --value-decoder jsno', 'there is no decoder'],

@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
-import { browseTask } from '../../../src-main/records/browse/browse-lines.ts'
+import { browseTask } from '../../../src-main/transfer/browse/browse-lines.ts'
 import { matchTask } from '../../../src-main/records/scan-workers/match-task.ts'
 import type { ScanThreads } from '../../../src-main/records/scan-workers/scan-threads.ts'
 import { serveScanThread } from '../../../src-main/records/scan-workers/serve-scan-thread.ts'

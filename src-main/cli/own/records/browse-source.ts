@@ -1,6 +1,6 @@
 // Prints the records that `browse` has selected, either through the running app or in this process.
 import type { BrowseItem, PrintedOutcome } from '../../../contract/views/browse.ts'
-import { type PrintSettings, printRecords } from '../../../records/browse/print-records.ts'
+import { type PrintSettings, printRecords } from '../../../transfer/browse/print-records.ts'
 import type { RecordSelection } from '../../../records/search/record-selection.ts'
 import type { CommandCluster } from '../../connection/command-cluster.ts'
 import { type OpenCluster, openCluster, openWithoutCluster } from '../../connection/open-cluster.ts'

@@ -1,6 +1,6 @@
 // The `browse` command. It selects records by its options or by a view that was saved in the app, decodes them, and prints one per line.
 // Notes about the result, such as decoding failures, go to standard error. `given` has the values of the options.
-import type { PrintSettings } from '../../../records/browse/print-records.ts'
+import type { PrintSettings } from '../../../transfer/browse/print-records.ts'
 import { type BrowseJob, runBrowseJob } from './browse-source.ts'
 import type { BrowsedView } from './browse-view.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'

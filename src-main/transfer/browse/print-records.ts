@@ -2,7 +2,7 @@
 import type { PrintedOutcome } from '../../contract/views/browse.ts'
 import type { LineSettings } from './browse-lines.ts'
 import { BrowsePrinter, type WriteOutput } from './browse-printer.ts'
-import { browseRecords, type BrowseRequest, type BrowseSetRequest } from './browse-records.ts'
+import { browseRecords, type BrowseRequest, type BrowseSetRequest } from '../../records/browse/browse-records.ts'
 
 export interface PrintSettings extends LineSettings {
   /** Prints only this many of the newest matches. Selecting one more shows whether there are others. */

@@ -1,8 +1,8 @@
 import { streamEmitted } from '../../base/calls/emitted.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { BrowseItem } from '../../contract/views/browse.ts'
-import type { TopicSetSource } from '../topic-set/selected-topics.ts'
-import type { PassContext } from '../topic-set/topic-pass.ts'
+import type { TopicSetSource } from '../../records/topic-set/selected-topics.ts'
+import type { PassContext } from '../../records/topic-set/topic-pass.ts'
 import { printRecords } from './print-records.ts'
 
 type Request = ParsedOf<'records.browse'>

@@ -1,12 +1,12 @@
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { keyAndValue } from '../reading/missing-schemas.ts'
-import { defineTask, type OpenTopic } from '../scan-workers/scan-task.ts'
+import { keyAndValue } from '../../records/reading/missing-schemas.ts'
+import { defineTask, type OpenTopic } from '../../records/scan-workers/scan-task.ts'
 import { withoutControls } from '../../shared/text/shell-text.ts'
-import { LineCollector, type Lines } from '../../transfer/export/line-collector.ts'
-import { createViewCells, listColumnTitles, withTopicColumn } from '../../transfer/export/view-cells.ts'
-import { addPoisonReason, formatRecord, formatValue, isShown } from './browse-records.ts'
-import { addPoisonCounts, type PoisonCount, PoisonWatch } from './poison-watch.ts'
+import { LineCollector, type Lines } from '../export/line-collector.ts'
+import { createViewCells, listColumnTitles, withTopicColumn } from '../export/view-cells.ts'
+import { addPoisonReason, formatRecord, formatValue, isShown } from '../../records/browse/browse-records.ts'
+import { addPoisonCounts, type PoisonCount, PoisonWatch } from '../../records/browse/poison-watch.ts'
 
 /** A view's columns, which are separated by tabs. */
 interface Table {
