@@ -21,7 +21,10 @@ export class RunningCopies {
   /** Runs a copy, and yields its progress. The copy is stopped if its target connection becomes read-only. */
   async *run(request: ParsedOf<'transfer.copy'>, signal: AbortSignal): AsyncGenerator<CopyProgress, void> {
     const { run: copyId = randomUUID() } = request
-    if (this.#workersByCopyId.has(copyId)) throw refused(`a copy named ${copyId} is already running`)
+    if (this.#workersByCopyId.has(copyId)) {
+      const { resumeFile } = request
+      throw refused(`a copy ${resumeFile === undefined ? `named ${copyId}` : `with ${resumeFile.path}`} is already running`)
+    }
     const readOnlySignal = this.#connections.whileWritable(request.to.connection)
     const onReadOnly = () => void this.stop(copyId, signal).catch(() => undefined)
     readOnlySignal.addEventListener('abort', onReadOnly)

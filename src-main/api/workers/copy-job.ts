@@ -9,6 +9,8 @@ import type { CopyContext } from '../../transfer/copy/copy-context.ts'
 import { copyRecords } from '../../transfer/copy/copy-records.ts'
 import { withMasking } from '../../transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../transfer/copy/preview-copy.ts'
+import { writeResumeFile } from '../../transfer/copy/write-resume-file.ts'
+import { openMaskSource } from '../../transfer/slices/slice-mask.ts'
 import { loadSourceSecret } from './masking-calls.ts'
 import type { OpenSource } from './sources.ts'
 import { createRequestDecoding, scanClientId, type WorkerContext } from './worker-context.ts'
@@ -35,17 +37,19 @@ export function runCopyJob(
   return withBothClients(context, request, clients => {
     const runCopy = async (emit: (progress: CopyProgress) => void, runSignal: AbortSignal) => {
       const copy = await prepareCopy(context, clients, { signal: combineSignals(runSignal, stopSignal), isPreview: false })
-      await copyRecords(copy, { emit })
+      const { resumeFile } = request
+      await copyRecords(copy, { emit, keep: resumeFile && (position => writeResumeFile(resumeFile, position)) })
     }
     return streamEmitted<CopyProgress>(cancelSignal, runCopy, keepNewestItem)
   })
 }
 
 export async function runCopyPreview(context: WorkerContext, request: ParsedOf<'transfer.previewCopy'>, signal: AbortSignal) {
+  const { readsAll = false } = request
   const unthrottledRequest = { ...request, ratePerSecond: null }
   // The preview is wrapped as a stream with one item, because `withBothClients` only runs streams.
   const previews = withBothClients(context, unthrottledRequest, async function* (clients) {
-    yield await previewCopy(await prepareCopy(context, clients, { signal, isPreview: true }))
+    yield await previewCopy(await prepareCopy(context, clients, { signal, isPreview: !readsAll }), readsAll)
   })
   for await (const preview of previews) return preview
   throw new Error('the preview ended without a response')
@@ -65,19 +69,24 @@ function withBothClients<Item>(
       // A "side" has the clients, the registry and the decoders of a connection. They are needed to check formats and schemas.
       const source = describeWriteSide(context, request.connection, from)
       const target = describeWriteSide(context, request.to.connection, to)
-      return work({ copy: { source, target, request, decoding }, sourceSchemas: from.schemas })
+      return work({
+        copy: { source, target, request: { ...request, newest: request.newest ?? null }, decoding },
+        sourceSchemas: from.schemas,
+      })
     }),
   )
 }
 
 /** Sets up masking if the request asks for it. Masking replaces sensitive values with pseudonyms, which are derived from a secret. */
-function prepareCopy(
+async function prepareCopy(
   context: WorkerContext,
   { copy, sourceSchemas }: CopyClients,
   { signal, isPreview }: { readonly signal: AbortSignal; readonly isPreview: boolean },
 ): Promise<CopyContext> {
-  const secret = () => loadSourceSecret(context, copy.request.connection)
-  return withMasking({ ...copy, signal }, sourceSchemas, { secret, isPreview })
+  const secret = () => loadSourceSecret(context, copy.request)
+  const readsSchemasTopic = copy.request.masking !== undefined && copy.request.readsSchemasTopic === true
+  const schemas = readsSchemasTopic ? (await openMaskSource(copy.source, signal, sourceSchemas)).schemas : sourceSchemas
+  return await withMasking({ ...copy, signal }, schemas, { secret, isPreview })
 }
 
 /** The combined signal has no limit on listeners, because each request to a broker adds one, which Node would report as a leak. */

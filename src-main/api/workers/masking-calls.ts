@@ -6,9 +6,11 @@ import { openMaskSource } from '../../transfer/slices/slice-mask.ts'
 import { planTopics, toSliceSelection } from '../../transfer/slices/plan-slice.ts'
 import type { WorkerContext } from './worker-context.ts'
 
-/** Reads the secret from which pseudonyms are derived. The worker reads it itself, so that only its path is sent between processes. */
-export const loadSourceSecret = ({ sources }: WorkerContext, connection: string): string =>
-  maskingSecret(sources.get(connection).maskingSecretFile, name => process.env[name])
+/** Reads the secret from which pseudonyms are derived. Unless a command has sent its own, the worker reads the app's itself. */
+export const loadSourceSecret = (
+  { sources }: WorkerContext,
+  request: { readonly connection: string; readonly maskingSecret?: string | undefined },
+): string => request.maskingSecret ?? maskingSecret(sources.get(request.connection).maskingSecretFile, name => process.env[name])
 
 /** Opens the connection's client and schemas, with which masking reads and decodes sample records. */
 async function openSampleSource({ sources }: WorkerContext, connection: string, signal: AbortSignal) {
@@ -32,6 +34,6 @@ export const maskingWorkerCalls = (context: WorkerContext) =>
     },
     async 'masking.preview'(request, { signal }) {
       const source = await openSampleSource(context, request.connection, signal)
-      return await previewMasking(source, request, () => loadSourceSecret(context, request.connection))
+      return await previewMasking(source, request, () => loadSourceSecret(context, request))
     },
   }) satisfies Partial<Handlers>

@@ -48,19 +48,21 @@ async function takeSlice(
   emit: (progress: SliceProgress) => void,
 ): Promise<void> {
   // The main process sets `stagingFolder` whenever the target is not a bundle, so the default is never used.
-  const { target, masking, groups, bytesPerSecond, stagingFolder = '' } = request
+  const { target, masking, groups, bytesPerSecond, recordsPerSecond = null, stagingFolder = '' } = request
   const destination = target.kind === 'bundle' ? target : { stagingFolder }
   const source = toSliceSource(context, request.connection, cluster)
   // Masking replaces sensitive values with pseudonyms, which are derived from a secret. `writeSlice` calls this function before it writes
   // anything. Through `scan`, masking can read the selected records in advance.
   const prepareMask: TakeOptions['maskFor'] = async scan => {
     if (masking === null) return undefined
-    const maskRequest = { masking, secret: loadSourceSecret(context, request.connection) }
+    const maskRequest = { masking, secret: loadSourceSecret(context, request) }
     return await createSliceMask(await openMaskSource(source, signal, cluster.schemas), maskRequest, scan)
   }
-  const createDecoding = (topic: string) => createRequestDecoding(context, autoDecoders(topic), cluster.schemas)
+  const createDecoding = (topic: string) =>
+    createRequestDecoding(context, { ...autoDecoders(topic), ...request.decoders }, cluster.schemas)
   const options = { signal, onProgress: emit, decodingOf: createDecoding, maskFor: prepareMask }
-  const finalProgress = await writeSlice({ ...toSliceSelection(request), groups, bytesPerSecond }, source, destination, options)
+  const selection = { ...toSliceSelection(request), ...request.range }
+  const finalProgress = await writeSlice({ ...selection, groups, bytesPerSecond, recordsPerSecond }, source, destination, options)
   emit(finalProgress)
 }
 

@@ -1,8 +1,8 @@
 // The API calls that copy records from a source topic to a target topic, which may be in another cluster, and their input schemas.
 import { z } from 'zod'
-import { masking, maskingState } from '../masking.ts'
+import { commandMaskingSecret, masking, maskingState } from '../masking.ts'
 import type { CopyPreview, CopyProgress } from '../views/copy.ts'
-import { call, offset, onTopic, partition, stream, timestampMs } from './common.ts'
+import { call, internalField, offset, onTopic, partition, stream, timestampMs } from './common.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
 import { importPosition } from './transfer.ts'
@@ -46,6 +46,17 @@ export const copyPosition = z.object({
   masking: maskingState.optional(),
 })
 
+/** Everything in the file of `copy --resume` that stays the same while the copy proceeds. */
+export const resumeFields = z.object({
+  version: z.literal([1, 2, 3, 4, 5]),
+  /** The options that select the records and their destination, as the user typed them. */
+  choice: z.string(),
+  /** The times as resolved in the first run, because a relative time such as `-15m` has moved since. */
+  times: z.object({ start, untilMs: timestampMs.nullable() }),
+  /** The time to which `yesterday` or `-15m` in the query refers. */
+  nowMs: timestampMs.optional(),
+})
+
 /** What to copy, and how. `onTopic` is a connection and a topic: here the source, and in `to` the target. */
 const copyChoice = onTopic.extend({
   to: onTopic,
@@ -74,6 +85,16 @@ const copyChoice = onTopic.extend({
   skipsRefused: z.boolean().default(false),
   /** Encodes keys and values that are text in the format of the target's records. Default: false. */
   encode: z.boolean().optional(),
+  /** Only this many of the newest matching records. */
+  newest: internalField(count.nullable()),
+  maskingSecret: commandMaskingSecret,
+  /** If the source has no registry, masking looks for schemas in its topic `_schemas`. */
+  readsSchemasTopic: internalField(z.boolean()),
+})
+
+const previewCopy = copyChoice.extend({
+  /** Reads all selected records, and not just the first ones. */
+  readsAll: internalField(z.boolean()),
 })
 
 const copyRecords = copyChoice.extend({
@@ -82,13 +103,16 @@ const copyRecords = copyChoice.extend({
   run: run.optional(),
   /** The checkpoint that an earlier copy with the same options has reported as its `rest`. Each checkpoint may be used once. */
   continueFrom: copyPosition.optional(),
+  bytesPerSecond: internalField(z.number().positive().nullable()),
+  /** Saves each checkpoint at this absolute path before its records are sent, so that the copy can resume after any crash. */
+  resumeFile: internalField(z.object({ path: z.string().min(1).max(4_096), fields: resumeFields })),
 })
 
 export const copyCalls = {
   /** Previews a copy from its first records. It writes nothing, but fails like the copy if the target is read-only. */
-  'transfer.previewCopy': call<CopyPreview>()(copyChoice, { writes: input => input.to.connection }),
+  'transfer.previewCopy': call<CopyPreview>()(previewCopy, { writes: input => input.to.connection, transports: ['ui', 'cli'] }),
   /** Copies committed records to a topic of any connection. After a failure or `transfer.stopCopy`, the last item has `rest`. */
-  'transfer.copy': stream<CopyProgress>()(copyRecords, { writes: input => input.to.connection }),
+  'transfer.copy': stream<CopyProgress>()(copyRecords, { writes: input => input.to.connection, transports: ['ui', 'cli'] }),
   /** Stops a copy so that it can be resumed. A copy whose stream was cancelled cannot be resumed. */
-  'transfer.stopCopy': call<null>()(z.object({ run }), { writes: false }),
+  'transfer.stopCopy': call<null>()(z.object({ run }), { writes: false, transports: ['ui', 'cli'] }),
 } as const

@@ -3,10 +3,11 @@
 // says whether it changes a cluster, or names the connection that it changes.
 import { z } from 'zod'
 import { snapshotNameMax } from '../limits.ts'
-import { masking } from '../masking.ts'
+import { commandMaskingSecret, masking } from '../masking.ts'
 import type { BundleView, SlicePreview, SliceProgress } from '../views/slices.ts'
-import { call, connection, offset, partition, stream, timestampMs, topicName, onTopic } from './common.ts'
+import { call, connection, internalField, offset, partition, stream, timestampMs, topicName, onTopic } from './common.ts'
 import type { MaskPreview, MaskProposal } from '../views/masking.ts'
+import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
 
 const path = z.string().min(1).max(4_096)
@@ -54,13 +55,29 @@ const takeSlice = chosenRecords.extend({
   ]),
   /** Where a slice for the local cluster is staged before the import. The main process always overrides it for its worker. */
   stagingFolder: path.optional(),
+  /** Replaces `span`, because the options of a command can combine its kinds. */
+  range: internalField(
+    z.object({
+      start,
+      untilMs: timestampMs.nullable(),
+      untilOffset: offset.nullable().default(null),
+      newest: z.number().int().min(1).nullable().default(null),
+    }),
+  ),
+  recordsPerSecond: internalField(z.number().positive().nullable()),
+  /** For the filter. */
+  decoders: internalField(z.object({ keyDecoder: decoder, valueDecoder: decoder })),
+  maskingSecret: commandMaskingSecret,
 })
 
 export const slicesCalls = {
   /** What `slices.take` would take. Reads a little of each topic, and writes nothing. */
   'slices.preview': call<SlicePreview>()(chosenRecords, { writes: false }),
   /** Only reads from the source. If it fails or is cancelled, nothing is left behind. */
-  'slices.take': stream<SliceProgress>()(takeSlice, { writes: input => (input.target.kind === 'local' ? 'local' : null) }),
+  'slices.take': stream<SliceProgress>()(takeSlice, {
+    writes: input => (input.target.kind === 'local' ? 'local' : null),
+    transports: ['ui', 'cli'],
+  }),
   /** Describes the contents of a bundle. `transfer.upload` returns the path for a file that was chosen in the UI. */
   'slices.inspect': call<BundleView>()(z.object({ path }), { writes: false }),
   /** Imports a bundle into the local cluster. */
@@ -73,11 +90,15 @@ const preview = onTopic.extend({
   /** The other topics of the same slice, because the pseudonyms of keys also depend on their partition counts. */
   otherTopics: z.array(topicName).max(1_000).readonly().default([]),
   records: z.number().int().min(1).max(20).default(3),
+  maskingSecret: commandMaskingSecret,
 })
 
 export const maskingCalls = {
   /** Lists the fields of a topic, and says which look private. It samples the newest records, and some records in `span`. */
-  'masking.propose': call<MaskProposal>()(onTopic.extend({ span: span.default({ kind: 'all' }) }), { writes: false }),
+  'masking.propose': call<MaskProposal>()(onTopic.extend({ span: span.default({ kind: 'all' }) }), {
+    writes: false,
+    transports: ['ui', 'cli'],
+  }),
   /** The newest records of a topic, field by field, before and after masking. */
-  'masking.preview': call<MaskPreview>()(preview, { writes: false }),
+  'masking.preview': call<MaskPreview>()(preview, { writes: false, transports: ['ui', 'cli'] }),
 } as const

@@ -25,6 +25,8 @@ export interface CopyProgress extends Omit<TransferProgress, 'path' | 'line' | '
   readonly explanation: QueryExplanation
   /** What private data was masked in this run. Only set in the last item, and only if masking is on. */
   readonly masking?: MaskReport | undefined
+  /** The values that `keepSafe` leaves unmasked. They are reported before the first record is written. */
+  readonly keptValues?: readonly Pick<MaskReport, 'topic' | 'safeValues'>[]
   /** Set in the last item of an unfinished copy. Pass it as `continueFrom` to resume. */
   readonly rest?: CopyPosition
 }

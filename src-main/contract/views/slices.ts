@@ -1,5 +1,6 @@
 // A *slice* is a selection of a cluster's records, with their schemas, configs and committed offsets. It is either imported into the local
 // cluster, or saved to a file, called a *bundle*. *Masking* replaces sensitive data in the records on the way.
+import type { CopyProgress } from './copy.ts'
 import type { SliceContents, SlicedGroup } from '../slice-contents.ts'
 
 /** What a slice would contain, before it is taken. */
@@ -38,7 +39,7 @@ export interface BundleView extends SliceSummary {
 }
 
 /** Sent several times a second. The last item has `report`. */
-export interface SliceProgress {
+export interface SliceProgress extends Pick<CopyProgress, 'keptValues'> {
   /**
    * `planning` includes the first pass of masking. `describing` fetches schemas, configs and committed offsets. `placing` is the import
    * into the local cluster, if that is the target.

@@ -17,7 +17,6 @@ export interface CopyRequest
     Omit<ContractRequest, keyof RecordSelection> {
   readonly untilOffset: number | null
   readonly to: { readonly topic: string }
-  readonly bytesPerSecond?: number | null
 }
 
 /** The source or the target cluster: its Kafka client and its schema registry. */

@@ -15,12 +15,13 @@ import { checkCopy } from './check-copy.ts'
 import { checkCopiedRecords } from './check-records.ts'
 import { assertSameClusters, type CopyWriteState, startCopyWriting } from './start-copy-writing.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
+import { describeKeptValues } from '../masking/reports/kept-values.ts'
 import { toCoverage } from '../../shared/gaps.ts'
 
 export interface CopyReports {
   readonly emit: (progress: CopyProgress) => void
   /** Saves a checkpoint before records are sent. If it is stored durably before this returns, the copy can resume after any crash. */
-  readonly keep?: (position: CopyPosition) => void
+  readonly keep?: ((position: CopyPosition) => void) | undefined
 }
 
 /**
@@ -67,7 +68,8 @@ class RunningCopy {
     this.#reports = reports
     // A resumed copy starts with the position of its earlier run.
     this.#state = { position: context.request.continueFrom, writeState: undefined, roundCounts: undefined, acknowledgedBytes: 0 }
-    this.#progress = new CopyProgressReporter(this.#state, progress => reports.emit(progress))
+    const kept = context.request.masking?.keepSafe === true ? describeKeptValues(context.masker?.summarize().reports) : {}
+    this.#progress = new CopyProgressReporter(this.#state, progress => reports.emit({ ...progress, ...kept }))
   }
 
   async run(): Promise<void> {

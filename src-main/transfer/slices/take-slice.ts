@@ -22,6 +22,7 @@ import { createBundleWriter } from './bundle/bundle-writer.ts'
 import { createStagingWriter } from './bundle/staged-slice.ts'
 import { fileExists } from '../../base/files/file-errors.ts'
 import { buildTablesOfContents, type MaskReporting, type TablesOfContents } from './tables-of-contents.ts'
+import { describeKeptValues } from '../masking/reports/kept-values.ts'
 import { writeTopics } from './write-topics.ts'
 
 export interface SliceRequest extends SliceSelection, SliceRateLimits, Pick<ParsedOf<'slices.take'>, 'groups'> {}
@@ -66,11 +67,23 @@ export async function writeSlice(
   if ('path' in files) assertWritable(files.path, files.overwrite)
   const writer = 'path' in files ? await createBundleWriter(files.path) : createStagingWriter(files.stagingFolder)
   let lastProgress = noProgress
+  let kept: Pick<SliceProgress, 'keptValues'> = {}
   const onProgress = (progress: SliceProgress) => {
-    lastProgress = progress
-    options.onProgress?.(progress)
+    lastProgress = { ...progress, ...kept }
+    options.onProgress?.(lastProgress)
   }
-  const { contents, notes } = await takeSlice(request, source, writer, { ...options, onProgress })
+  const { maskFor } = options
+  const createMask = async (scan: SliceScan) => {
+    const mask = await maskFor?.(scan)
+    kept = describeKeptValues(mask?.summarize().reports)
+    if (kept.keptValues !== undefined) onProgress(lastProgress)
+    return mask
+  }
+  const { contents, notes } = await takeSlice(request, source, writer, {
+    ...options,
+    onProgress,
+    ...(maskFor && { maskFor: createMask }),
+  })
   const bundle = 'path' in files ? { path: files.path, sizeBytes: statSync(files.path).size } : null
   return { ...lastProgress, phase: 'done', fraction: 1, report: { ...summarizeSlice(contents), bundle, notes } }
 }

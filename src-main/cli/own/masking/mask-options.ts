@@ -4,7 +4,7 @@
 import type { z } from 'zod'
 import { describeLimit } from '../../../base/calls/parse-input.ts'
 import { keepRule, maskingRules, maskRule, type Masking, type MaskRule } from '../../../contract/masking.ts'
-import type { MaskReport } from '../../../contract/slice-contents.ts'
+import type { CopyProgress } from '../../../contract/views/copy.ts'
 import { formatSafeValues, howToMaskInCli, safeValuesCaution } from '../../../shared/wording/mask-report.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { findRulesVersion } from '../../../shared/wording/rules-file.ts'
@@ -73,14 +73,18 @@ export function readMaskingOptions({ given, io }: MaskContext): Masking | undefi
 }
 
 /**
- * Prints the values that `--keep-safe` leaves unmasked. Called after the records were examined and before the first write, so that the
- * user can still stop the command.
+ * Returns a function that takes the progress of a copy or a slice, and prints the values that `--keep-safe` leaves unmasked. It does so once,
+ * at the start, so that the user can still stop the command.
  */
-export function announceSafeValues(io: CommandIo, reports: readonly MaskReport[]): void {
-  for (const { topic, safeValues = [] } of reports) {
-    if (safeValues.length === 0) continue
-    io.printError(`${topic}: ${safeValuesCaution}. ${howToMaskInCli}`)
-    for (const line of formatSafeValues(safeValues)) io.printError(`  ${withoutControls(line)}`)
+export function createSafeValuesPrinter(io: CommandIo): (progress: Pick<CopyProgress, 'keptValues'>) => void {
+  let hasPrinted = false
+  return ({ keptValues }) => {
+    if (hasPrinted || keptValues === undefined) return
+    hasPrinted = true
+    for (const { topic, safeValues = [] } of keptValues) {
+      io.printError(`${topic}: ${safeValuesCaution}. ${howToMaskInCli}`)
+      for (const line of formatSafeValues(safeValues)) io.printError(`  ${withoutControls(line)}`)
+    }
   }
 }
 

@@ -4,7 +4,7 @@ import { formatMasking } from '../../../shared/wording/mask-report.ts'
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { CopyPreview, CopyProgress } from '../../../contract/views/copy.ts'
 import type { CopyRequest } from '../../../transfer/copy/copy-context.ts'
-import { suggestKeepSafe } from '../masking/mask-options.ts'
+import { createSafeValuesPrinter, suggestKeepSafe } from '../masking/mask-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import type { CopyCommandContext } from './copy-options.ts'
@@ -38,8 +38,11 @@ export const chooseProgressIntervalMs = (io: CommandIo): number => (io.isTermina
 /** Returns a function that takes each progress report of a copy. It prints each note once, and the progress at intervals. */
 export function createCopyProgressPrinter(io: CommandIo): (progress: CopyProgress) => void {
   const printedNotes = new Set<string>()
+  const printSafeValues = createSafeValuesPrinter(io)
   let elapsedAtLastPrintMs = 0
-  return ({ notes = [], records, scanned, recordsTotal, tookMs: elapsedMs, done, rest: resumePosition }) => {
+  return progress => {
+    const { notes = [], records, scanned, recordsTotal, tookMs: elapsedMs, done, rest: resumePosition } = progress
+    printSafeValues(progress)
     for (const note of notes) {
       if (!printedNotes.has(note)) io.printError(`Note: ${withoutControls(note)}`)
       printedNotes.add(note)

@@ -1,12 +1,14 @@
 // The options of the `slice` command. A slice is a selection of records with their offsets, schemas and group offsets, and a bundle is the
 // file that holds one. `given` has the values of the options.
 import { topicName } from '../../../contract/calls/common.ts'
+import type { TopicSet } from '../../../contract/topic-set.ts'
 import type { SliceRequest } from '../../../transfer/slices/take-slice.ts'
 import { maskOptions } from '../masking/mask-options.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { inGroup, flag, text, repeatableOption } from '../../shell/options.ts'
 import { parseRate, parseSelection, parseTopics, printNotes, selectionOptions } from '../records/selection-options.ts'
+import { parseTopicOrSet, topicSetOptions } from '../records/topic-set-options.ts'
 
 export const sliceOptions = {
   ...inGroup('other sources', {
@@ -19,6 +21,7 @@ export const sliceOptions = {
   ...inGroup('range', {
     until: text('TIME', 'end before the first record at or after this time'),
   }),
+  include: topicSetOptions.include,
   'all-topics': flag('include all topics except internal ones'),
   group: repeatableOption('GROUP', 'include the offsets of this consumer or share group; may be repeated'),
   'all-groups': flag('include every group that has offsets in these topics'),
@@ -37,7 +40,7 @@ export const sliceOptions = {
 
 export type SliceCommand = CommandContext<typeof sliceOptions>
 
-/** In the result, `topics` and `groups` are null if all of them are selected. Throws UsageFailure. */
+/** In the result, `topics` and `groups` are null if all of them are selected, and `topics` is also null for `--include`. Throws UsageFailure. */
 export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const { given } = context
   const topics = parseTopics(context)
@@ -45,19 +48,23 @@ export function parseSliceRequest(context: SliceCommand): SliceRequest {
   const hasNamedGroups = given.group.length > 0
   const readsSnapshot = given.snapshot !== undefined
   // By default, a snapshot is taken whole, with all of its topics and groups.
-  const takesAllTopics = given['all-topics'] || (readsSnapshot && !hasNamedTopics)
+  const takesAllTopics = given['all-topics'] || (readsSnapshot && !hasNamedTopics && given.include === undefined)
   const hasBoth = takesAllTopics && hasNamedTopics
-  const hasNeither = !takesAllTopics && !hasNamedTopics
+  const hasNeither = !takesAllTopics && !hasNamedTopics && given.include === undefined
   if (hasBoth || hasNeither) throw new UsageFailure('give either --topic or --all-topics')
   if (given['all-groups'] && hasNamedGroups) throw new UsageFailure('give either --group or --all-groups')
   const takesAllGroups = given['all-groups'] || (readsSnapshot && takesAllTopics && !hasNamedGroups)
   return {
-    topics: takesAllTopics ? null : topics.map(requireValidName),
+    topics: hasNamedTopics ? topics.map(requireValidName) : null,
     ...parseSelection(given, { onNote: printNotes(context.io) }),
     groups: takesAllGroups ? null : [...given.group],
     ...parseRate(given.rate, 'bytes'),
   }
 }
+
+/** Returns the pattern of `--include`, if any. Throws UsageFailure. */
+export const parseTopicPattern = (context: SliceCommand): TopicSet | undefined =>
+  context.given.include === undefined ? undefined : (parseTopicOrSet(context) as TopicSet)
 
 function requireValidName(name: string): string {
   if (!topicName.safeParse(name).success) throw new UsageFailure(`${JSON.stringify(name)} is not a valid topic name`)

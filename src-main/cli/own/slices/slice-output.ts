@@ -6,11 +6,15 @@ import { formatMasking } from '../../../shared/wording/mask-report.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
+import { createSafeValuesPrinter } from '../masking/mask-options.ts'
 import type { SliceCommand } from './slice-options.ts'
 
 export function createSliceProgressListener(context: SliceCommand): (progress: SliceProgress) => void {
   const printer = createProgressPrinter(context)
-  return ({ phase, fraction, records, bytes }) => {
+  const printSafeValues = createSafeValuesPrinter(context.io)
+  return progress => {
+    const { phase, fraction, records, bytes } = progress
+    printSafeValues(progress)
     if (phase === 'reading')
       printer.report(() => `${formatProgressPercent(fraction ?? 0)}: ${plural(records, 'record')}, ${formatBytes(bytes)} read`)
   }

@@ -2,19 +2,25 @@
 // that holds one. The command always writes a bundle first. With `--out`, that file is the result. Without `--out`, the bundle is
 // a temporary file, which the running app imports into the local cluster. `context.given` holds the command-line options.
 import { resolve, basename } from 'node:path'
+import { cancelled } from '../../../base/failures.ts'
+import type { InputOf } from '../../../contract/contract.ts'
+import type { TopicSet } from '../../../contract/topic-set.ts'
+import { listTopicsInSet } from '../../../records/topic-set/list-topics.ts'
 import { FailureError } from '../../../contract/failure.ts'
-import type { SliceReport } from '../../../contract/views/slices.ts'
+import type { SliceProgress, SliceReport } from '../../../contract/views/slices.ts'
 import { openMaskSource, createSliceMask } from '../../../transfer/slices/slice-mask.ts'
 import type { Masking } from '../../../contract/masking.ts'
 import type { SliceSource } from '../../../transfer/slices/slice-source.ts'
-import { type SliceScan, type TakeOptions, writeSlice } from '../../../transfer/slices/take-slice.ts'
-import { announceSafeValues, readMaskingOptions, readMaskingSecret, suggestKeepSafe } from '../masking/mask-options.ts'
+import { type SliceRequest, type SliceScan, type TakeOptions, writeSlice } from '../../../transfer/slices/take-slice.ts'
+import { readMaskingOptions, readMaskingSecret, suggestKeepSafe } from '../masking/mask-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { parseLocalNames, sliceOptions, parseSliceRequest, type SliceCommand } from './slice-options.ts'
+import { parseLocalNames, sliceOptions, parseSliceRequest, parseTopicPattern, type SliceCommand } from './slice-options.ts'
 import type { CommandDecoders } from '../records/command-decoding.ts'
-import { selectDecoding } from '../records/selection-options.ts'
+import { selectDecoding, toDecoderInput } from '../records/selection-options.ts'
+import { listDecodersOfSet } from '../records/topic-set-options.ts'
+import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { findDamageOfDirectory, snapshotFolder } from '../../../local-cluster/snapshots/snapshot-check.ts'
@@ -43,18 +49,81 @@ export const slice = defineCommand({
 
 type DecodedSource = SliceSource & { readonly decoders: CommandDecoders }
 
+interface SliceJob {
+  readonly request: SliceRequest
+  /** Selects the topics, instead of `request.topics`. */
+  readonly pattern: TopicSet | undefined
+  readonly masking: Masking | undefined
+  /** The absolute path of the bundle. */
+  readonly path: string
+}
+
 async function runSlice(context: SliceCommand, masking: Masking | undefined): Promise<SliceReport> {
   const { given } = context
   const request = parseSliceRequest(context)
+  const pattern = parseTopicPattern(context)
   const localNames = parseLocalNames(context)
-  const writeBundle = (path: string): Promise<SliceReport> =>
-    withSource(context, async source => {
-      const options = createTakeOptions(context, source, { masking, hasFilter: Boolean(request.filter) })
-      const { report } = await writeSlice(request, source, { path, overwrite: given.overwrite }, options)
-      return report as SliceReport
-    })
-  if (given.out !== undefined) return await writeBundle(resolve(given.out))
-  return await importSliceLocally(context, { topics: request.topics ?? [], localNames }, writeBundle)
+  const write = async (path: string) => (await writeBundle(context, { request, pattern, masking, path })).report as SliceReport
+  if (given.out !== undefined) return await write(resolve(given.out))
+  return await importSliceLocally(context, { topics: request.topics ?? [], localNames }, write)
+}
+
+/** Reads the cluster, directory or snapshot that the options name. */
+async function writeBundle(context: SliceCommand, job: SliceJob): Promise<SliceProgress> {
+  const { given, io } = context
+  const { directory, snapshot } = given
+  const clusterOption = given.connection ?? given['bootstrap-server'] ?? given['command-config']
+  const sourceCount = [clusterOption, directory, snapshot].filter(it => it !== undefined).length
+  if (sourceCount > 1)
+    throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
+  const write = (source: DecodedSource) => writeInOwnProcess(context, source, job)
+  if (directory !== undefined) {
+    const path = resolve(directory)
+    const damage = findDamageOfDirectory(path)
+    if (damage !== undefined) throw new CommandFailure(damage)
+    return await withDirectory(path, { name: basename(path), ...(await openWithoutCluster(context)) }, write)
+  }
+  if (snapshot !== undefined) {
+    const path = snapshotFolder(given.data ?? clusterFolder(io), snapshot)
+    return await withDirectory(path, { name: `snapshot ${snapshot}`, ...(await openWithoutCluster(context)) }, write)
+  }
+  const cluster = await CommandCluster.find(context)
+  const { secretsHolder } = cluster.resolved
+  if (secretsHolder !== undefined) return await writeInApp(context, connectToApp(secretsHolder), job)
+  const { client, registry, decoders } = await openCluster(cluster)
+  const [firstAddress = ''] = client.settings.bootstrap.map(({ host, port }) => `${host}:${port}`)
+  return await write({ name: given.connection ?? firstAddress, client, registry, decoders, directory: null })
+}
+
+async function writeInApp(context: SliceCommand, app: AppCalls, { request, pattern, masking, path }: SliceJob) {
+  const { given, io } = context
+  const { start, untilMs, untilOffset, newest, ...selection } = request
+  const topics = pattern === undefined ? request.topics : (await listDecodersOfSet(app, pattern, given)).topics.names
+  const input: InputOf<'slices.take'> = {
+    ...selection,
+    connection: app.connection,
+    topics: topics && [...topics],
+    partitions: request.partitions && [...request.partitions],
+    range: { start, untilMs, untilOffset, newest },
+    decoders: toDecoderInput(given),
+    ...(masking && { masking, maskingSecret: readMaskingSecret(io, given.data) }),
+    target: { kind: 'bundle', path, overwrite: given.overwrite },
+  }
+  const options = { signal: io.signal, onItem: createSliceProgressListener(context) }
+  return await app.run('slices.take', input, options).catch((error: unknown) => {
+    throw io.signal.aborted ? cancelled(io.signal) : error
+  })
+}
+
+async function writeInOwnProcess(context: SliceCommand, source: DecodedSource, { request, pattern, masking, path }: SliceJob) {
+  const { given, io } = context
+  const topics = pattern === undefined ? request.topics : await listTopicsInSet(source.client, pattern, io.signal)
+  if (topics?.length === 0)
+    throw new CommandFailure(
+      withoutControls(`no topic matches ${given.include}; a pattern must match the whole name, as in orders.*`),
+    )
+  const options = createTakeOptions(context, source, { masking, hasFilter: Boolean(request.filter) })
+  return await writeSlice({ ...request, topics }, source, { path, overwrite: given.overwrite }, options)
 }
 
 /** Returns the callbacks with which `writeSlice` reports its progress, and masks and decodes the records that it takes from the source. */
@@ -78,35 +147,9 @@ function createTakeOptions(
  * Builds the mask, which replaces sensitive values with pseudonyms. This runs before the first record is written, and uses `scan` to
  * examine the selected records first.
  */
-async function createMask(context: SliceCommand, source: SliceSource, masking: Masking, scan: SliceScan) {
-  const secret = readMaskingSecret(context.io, context.given.data)
-  const mask = await createSliceMask(await openMaskSource(source, context.io.signal), { masking, secret }, scan)
-  // Prints the values that `--keep-safe` leaves unmasked, while the user can still stop the command.
-  announceSafeValues(context.io, mask.summarize().reports)
-  return mask
-}
-
-/** Opens the cluster, directory or snapshot that the options name, and keeps it open while `use` is running. */
-async function withSource<T>(context: SliceCommand, use: (source: DecodedSource) => Promise<T>): Promise<T> {
-  const { given, io } = context
-  const { directory, snapshot } = given
-  const clusterOption = given.connection ?? given['bootstrap-server'] ?? given['command-config']
-  const sourceCount = [clusterOption, directory, snapshot].filter(it => it !== undefined).length
-  if (sourceCount > 1)
-    throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
-  if (directory !== undefined) {
-    const path = resolve(directory)
-    const damage = findDamageOfDirectory(path)
-    if (damage !== undefined) throw new CommandFailure(damage)
-    return await withDirectory(path, { name: basename(path), ...(await openWithoutCluster(context)) }, use)
-  }
-  if (snapshot !== undefined) {
-    const path = snapshotFolder(given.data ?? clusterFolder(io), snapshot)
-    return await withDirectory(path, { name: `snapshot ${snapshot}`, ...(await openWithoutCluster(context)) }, use)
-  }
-  const { client, registry, decoders } = await openCluster(await CommandCluster.find(context))
-  const [firstAddress = ''] = client.settings.bootstrap.map(({ host, port }) => `${host}:${port}`)
-  return await use({ name: given.connection ?? firstAddress, client, registry, decoders, directory: null })
+async function createMask({ given, io }: SliceCommand, source: DecodedSource, masking: Masking, scan: SliceScan) {
+  const secret = readMaskingSecret(io, given.data)
+  return await createSliceMask(await openMaskSource(source, io.signal, source.decoders.schemas), { masking, secret }, scan)
 }
 
 /** Reads a log directory through an ordinary Kafka client, whose network is replaced by one that responds from the files. */
