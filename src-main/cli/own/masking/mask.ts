@@ -7,21 +7,22 @@ import { FailureError } from '../../../contract/failure.ts'
 import type { Masking } from '../../../contract/masking.ts'
 import { formatRulesFile } from '../../../shared/wording/rules-file.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import type { MaskPreview, NameGroup } from '../../../contract/views/masking.ts'
-import type { MaskSource } from '../../../transfer/masking/open-masker.ts'
+import type { MaskPreview, MaskProposal, NameGroup } from '../../../contract/views/masking.ts'
 import { previewMasking, proposeMasking } from '../../../transfer/masking/preview-masking.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
 import { openCluster } from '../../connection/open-cluster.ts'
+import { connectToApp } from '../../connection/running-cluster.ts'
+import { parseTopic } from '../records/selection-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { flag, text } from '../../shell/options.ts'
+import { flag, repeatableOption, text } from '../../shell/options.ts'
 import { readMaskingOptions, maskOptions, proposedRules, readMaskingSecret } from './mask-options.ts'
 import { formatMaskPreview, formatMaskProposal } from './mask-lines.ts'
 
 const options = {
-  topic: text('TOPIC', 'the topic to sample; can also be given without --topic'),
+  topic: repeatableOption('TOPIC', 'the topic to sample; can also be given without --topic'),
   registry: text('URL', 'address of a schema registry'),
   ...maskOptions,
   out: text('FILE', 'write the rules, or else the proposed ones, to this new file for --mask-file'),
@@ -38,16 +39,14 @@ export const mask = defineCommand({
   examples: ['orders', 'orders --anonymize --keep-safe --out rules.json'],
   async run(context) {
     // `given` has the values of the command-line options.
-    const { given, rest: positionals, io } = context
-    const [topic, ...extraTopics] = [...(given.topic === undefined ? [] : [given.topic]), ...positionals]
-    if (topic === undefined || extraTopics.length > 0) throw new UsageFailure('name one topic')
+    const { given } = context
+    const topic = parseTopic(context)
     const masking = readMaskingOptions(context)
     if (given['confirm-names'] && (masking === undefined || given.out === undefined))
       throw new UsageFailure('--confirm-names needs --out, and --anonymize or other masking options')
-    const { client, registry } = await openCluster(await CommandCluster.find(context))
-    const source = await openMaskSource({ client, registry }, io.signal)
+    const sampler = await openSampler(context, topic)
     try {
-      await (masking === undefined ? propose(context, source, topic) : preview(context, source, topic, masking))
+      await (masking === undefined ? propose(context, sampler, topic) : preview(context, sampler, topic, masking))
     } catch (error) {
       if (!(error instanceof FailureError)) throw error
       throw toCommandFailure(error)
@@ -55,21 +54,49 @@ export const mask = defineCommand({
   },
 })
 
+/** Samples the topic, either in the running app or in this process. */
+interface Sampler {
+  propose(): Promise<MaskProposal>
+  preview(masking: Masking): Promise<MaskPreview>
+}
+
+async function openSampler(context: Context, topic: string): Promise<Sampler> {
+  const { io } = context
+  const { signal } = io
+  const cluster = await CommandCluster.find(context)
+  const { secretsHolder } = cluster.resolved
+  const request = { topic, otherTopics: [], records: previewedRecords }
+  if (secretsHolder !== undefined) {
+    const app = connectToApp(secretsHolder)
+    const { connection } = app
+    return {
+      propose: () => app.call('masking.propose', { connection, topic }, { signal }),
+      preview: masking =>
+        app.call('masking.preview', { ...request, connection, masking, maskingSecret: readMaskingSecret(io) }, { signal }),
+    }
+  }
+  const { client, registry, decoders } = await openCluster(cluster)
+  const source = await openMaskSource({ client, registry }, signal, decoders.schemas)
+  return {
+    propose: () => proposeMasking(source, { name: topic }),
+    preview: masking => previewMasking(source, { ...request, masking }, () => readMaskingSecret(io)),
+  }
+}
+
 function toCommandFailure({ failure: { message, hint } }: FailureError): CommandFailure {
   const defaultExitStatus = undefined
   const notes = hint === undefined ? [] : [hint]
   return new CommandFailure(message, defaultExitStatus, notes)
 }
 
-async function propose(context: Context, source: MaskSource, topic: string): Promise<void> {
-  const proposal = await proposeMasking(source, { name: topic })
+async function propose(context: Context, sampler: Sampler, topic: string): Promise<void> {
+  const proposal = await sampler.propose()
   await printJsonOrLines(context, proposal, formatMaskProposal(proposal))
   saveRulesFile(context, { rules: proposedRules(topic, proposal) })
 }
 
-async function preview(context: Context, source: MaskSource, topic: string, masking: Masking): Promise<void> {
-  const request = { topic, masking, otherTopics: [], records: previewedRecords }
-  const maskPreview = await previewMasking(source, request, () => readMaskingSecret(context.io))
+async function preview(context: Context, sampler: Sampler, topic: string, masking: Masking): Promise<void> {
+  const maskPreview = await sampler.preview(masking)
   await printJsonOrLines(context, maskPreview, formatMaskPreview(maskPreview))
   assertRequiredFieldsExist(masking, maskPreview)
   const confirmsNames = context.given['confirm-names']
