@@ -4,7 +4,7 @@ import { textEncodings } from '../text-encodings.ts'
 import { isTimeZone } from '../time-zones.ts'
 import type { BytesChunk } from '../views/records.ts'
 import type { ExportProgress, ImportPreview, TransferProgress } from '../views/transfer.ts'
-import { call, onTopic, partition, stream, timestampMs } from './common.ts'
+import { call, internalField, onTopic, partition, stream, timestampMs } from './common.ts'
 import { keyChoice, moment } from './keys.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
@@ -142,6 +142,13 @@ const importedFile = onTopic.extend({
   encode: z.boolean().optional(),
 })
 
+const previewImport = importedFile.extend({
+  /** Checks the whole file, and not just its start. */
+  readsAll: internalField(z.boolean()),
+  /** Reports `lacksFormat` if the topic has no format in which text can be encoded. */
+  requiresFormat: internalField(z.boolean()),
+})
+
 const importRecords = importedFile.extend({
   /** The checkpoint of an unfinished import of the same file with the same options. */
   continueFrom: importPosition.optional(),
@@ -158,7 +165,7 @@ export const transferCalls = {
   'transfer.upload': call<string>()(uploadFile, { writes: false }),
   'transfer.download': call<BytesChunk>()(downloadFile, { writes: false }),
   /** How an import would interpret a file, with its first records. Nothing is written. */
-  'transfer.preview': call<ImportPreview>()(importedFile, { writes: false }),
+  'transfer.preview': call<ImportPreview>()(previewImport, { writes: false, transports: ['ui', 'cli'] }),
   /** Checks the whole file first. If a line is invalid or ambiguous, the file is rejected before anything is written. */
-  'transfer.import': stream<TransferProgress>()(importRecords, { writes: true }),
+  'transfer.import': stream<TransferProgress>()(importRecords, { writes: true, transports: ['ui', 'cli'] }),
 } as const

@@ -28,6 +28,8 @@ export interface TransferProgress {
   readonly phase?: 'checking' | 'writing'
   /** For an import: the first line that may not have been written. */
   readonly line?: number
+  /** For an import: says that the topic's retention was changed. The last item repeats this in its `notes`. */
+  readonly retentionNote?: string
   /** The checkpoint of an import that has written something. Pass it as `continueFrom` to resume after a failure. */
   readonly position?: ImportPosition
 }
@@ -59,6 +61,8 @@ export interface ImportPreview {
   readonly notes?: readonly string[]
   /** The format of the target topic. Set if encoding the records in that format (the option `encode`) would resolve a warning. */
   readonly encodeAs?: string
+  /** Only set for a request with `requiresFormat`. */
+  readonly lacksFormat?: true
   readonly partitioning?: KeyPartitioning
   /** The number of the last line, if it looks like a spreadsheet's row of totals. `reading.totalRow` says whether it is imported. */
   readonly totalRowLine: number | null

@@ -25,8 +25,6 @@ export interface ImportJob {
   readonly timeZone?: string
   readonly signal: AbortSignal
   readonly emit: (progress: TransferProgress) => void
-  /** Called before the first record is written. The last progress report repeats the note. */
-  readonly onRetentionNote?: (note: string) => void
 }
 
 /**
@@ -112,7 +110,7 @@ async function checkFile(
 
 /** The second pass. It skips the records of earlier attempts. After a failure, its last report has the position to resume from. */
 async function produceFile(
-  { client, request, check, signal, onRetentionNote }: ImportJob,
+  { client, request, check, signal }: ImportJob,
   file: RecordFile,
   rules: PartitionerRules,
   { earlier, total }: CheckedFile,
@@ -128,7 +126,10 @@ async function produceFile(
   })
   // Before the first record, whose timestamp may already be older than the retention.
   const retentionNote = await keepImportedRecords(client, topic)
-  if (retentionNote !== undefined) onRetentionNote?.(retentionNote)
+  if (retentionNote !== undefined)
+    reportProgress(() => ({ phase: 'writing', records: 0, scanned: 0, bytes: 0, recordsTotal: total, retentionNote }), {
+      isForced: true,
+    })
   const writer = await openWriter({ client, topic, check, rules, batchBytesMax, keepTimestamp, earlier, signal })
   const describeProgress = ({ bytes, scanned }: { readonly bytes: number; readonly scanned: number }) => ({
     phase: 'writing' as const,
@@ -138,6 +139,7 @@ async function produceFile(
     recordsTotal: total,
     line: writer.line,
     position: writer.position(),
+    ...(retentionNote !== undefined && { retentionNote }),
   })
   try {
     await writer.write(file.records(), {

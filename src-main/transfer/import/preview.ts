@@ -26,15 +26,13 @@ export interface PreviewJob {
   readonly decoding: Decoding
   /** Checks whether records fit the format that the target topic already uses. */
   readonly check: WriteCheck
-  /** Checks the whole file, and not just its start. */
-  readonly readsAll?: boolean
   readonly signal: AbortSignal
 }
 
 /** Shows what an import would write, without writing it. Throws NOT_FOUND or BAD_INPUT for a file that cannot be read at all. */
 export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const { client, request, path, timeZone, decoding, check, signal } = job
-  const bytesMax = job.readsAll === true ? Number.POSITIVE_INFINITY : detectBytesMax
+  const bytesMax = request.readsAll === true ? Number.POSITIVE_INFINITY : detectBytesMax
   const file = await openCheckedFile({ ...request, path, timeZone, detectBytesMax: bytesMax }, check)
   const { partitions } = await client.topic(request.topic, { signal })
   const options = { keepPartition: request.keepPartition, partitionCount: partitions.length, bytesMax }
@@ -62,6 +60,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     // Says why the file can be parsed in more than one way, if it can. The user has to resolve that before importing.
     unclear: file.unclear(),
     ...(encodeAs !== undefined && { encodeAs }),
+    ...(request.requiresFormat === true && !(await check.canEncode()) && { lacksFormat: true }),
     ...(partitioning && { partitioning }),
     warnings: [
       ...formatCheck.warnings,

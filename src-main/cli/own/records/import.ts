@@ -1,23 +1,18 @@
 // The `import` command. Like the import dialog, it previews the file first. What the dialog would ask becomes an error that names a flag.
-import { setMaxListeners } from 'node:events'
 import { openTextFile, textLines } from '../../../base/files/text-file.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { ImportPreview, TransferProgress } from '../../../contract/views/transfer.ts'
-import { WriteCheck } from '../../../records/produce/write-check/write-check.ts'
 import { formatQuotedList } from '../../../shared/text/lists.ts'
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { importRecords } from '../../../transfer/import/import.ts'
 import { findFields } from '../../../transfer/import/known-fields.ts'
 import { openRecordFile, type RecordFileRequest } from '../../../transfer/import/open-record-file.ts'
-import { type PreviewJob, previewImport } from '../../../transfer/import/preview.ts'
 import { isBundle } from '../../../transfer/slices/bundle/is-bundle.ts'
-import { announceDefaultTarget, CommandCluster } from '../../connection/command-cluster.ts'
-import { openCluster } from '../../connection/open-cluster.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { chooseProgressIntervalMs, previewRowsMax } from './copy-output.ts'
 import { type ImportCommandContext, importOptions, parseImportRequest, withChosenFields } from './import-options.ts'
+import { type ImportRunner, type ImportRunnerRequest, openImportRunner } from './import-runner.ts'
 
 export const importCommand = defineCommand({
   summary: 'Produces the records of a JSON, CSV or text file, after checking all of them.',
@@ -26,11 +21,19 @@ export const importCommand = defineCommand({
   async run(context) {
     const { given, io } = context
     try {
-      const job = await openJob(context)
-      const preview = await previewImport(job)
-      if (job.request.format === 'csv' && given['header-row'] === undefined) await rejectSkippedLines(preview)
+      const request = await readRequest(context)
+      const runner = await openImportRunner(context, request)
+      const preview = await runner.preview()
+      // The encoders would leave the text as it is, without a warning.
+      if (preview.lacksFormat === true) {
+        const advice = runner.hasRegistry
+          ? `register the subject ${request.topic}-value`
+          : 'name its schema registry with --registry'
+        throw new CommandFailure(`--encode found no format for ${request.topic}: ${advice}`)
+      }
+      if (request.format === 'csv' && given['header-row'] === undefined) await rejectSkippedLines(preview)
       rejectUnlessImportable(context, preview)
-      await (given['dry-run'] ? printPreview(context, preview) : runImport(context, job, preview))
+      await (given['dry-run'] ? printPreview(context, preview) : runImport(context, runner, preview))
     } catch (error) {
       if (io.signal.aborted && !(error instanceof CommandFailure)) throw new CommandFailure('Stopped. Nothing was imported.')
       if (!(error instanceof FailureError)) throw error
@@ -41,26 +44,12 @@ export const importCommand = defineCommand({
   },
 })
 
-async function openJob(context: ImportCommandContext): Promise<PreviewJob> {
-  const { given, io } = context
+async function readRequest(context: ImportCommandContext): Promise<ImportRunnerRequest> {
   const parsed = parseImportRequest(context)
-  const { topic, path, timeZone } = parsed
+  const { path } = parsed
   if (isBundle(path)) throw new CommandFailure(`${path} is an archive: unpack it, or use brokerbench open if it is a bundle`)
   const request = await withChosenFields(context, parsed)
-  const { client, registry, decoders } = await openCluster(await CommandCluster.find(context), [topic])
-  announceDefaultTarget(context)
-  if (client.cluster().topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
-    throw new CommandFailure(`topic ${topic} does not exist: create it with brokerbench topics --create`)
-  const decoding = decoders.decoding({ topic, client })
-  const check = await WriteCheck.open({ client, topic, registry })
-  // Each request to a broker adds a listener, which Node would report as a leak.
-  setMaxListeners(0, io.signal)
-  // The encoders would leave the text as it is, without a warning.
-  if (given.encode && !(await check.canEncode()) && !(await hasEnvelopes(request))) {
-    const advice = registry === null ? 'name its schema registry with --registry' : `register the subject ${topic}-value`
-    throw new CommandFailure(`--encode found no format for ${topic}: ${advice}`)
-  }
-  return { client, request, path, timeZone, decoding, check, signal: io.signal, readsAll: true }
+  return { ...request, readsAll: true, requiresFormat: context.given.encode && !(await hasEnvelopes(request)) }
 }
 
 /** An export can name the encoding of each record. */
@@ -133,12 +122,17 @@ async function printPreview({ given, io }: ImportCommandContext, preview: Import
   await io.write(`${given.json ? JSON.stringify(preview) : lines.map(withoutControls).join('\n')}\n`)
 }
 
-async function runImport({ given, io }: ImportCommandContext, job: PreviewJob, preview: ImportPreview): Promise<void> {
+async function runImport({ given, io }: ImportCommandContext, runner: ImportRunner, preview: ImportPreview): Promise<void> {
   const notes = listNotes(preview)
   for (const note of notes) io.printError(`Note: ${withoutControls(note)}`)
   let last = { records: 0, tookMs: 0 }
   let printedAtMs = 0
-  const emit = ({ records, tookMs, done, phase }: TransferProgress) => {
+  let hasPrintedRetention = false
+  const emit = ({ records, tookMs, done, phase, retentionNote }: TransferProgress) => {
+    if (retentionNote !== undefined && !hasPrintedRetention) {
+      hasPrintedRetention = true
+      io.printError(`Note: ${retentionNote}`)
+    }
     last = { records, tookMs }
     if (phase === 'checking') io.signal.throwIfAborted()
     if (done || tookMs - printedAtMs < chooseProgressIntervalMs(io)) return
@@ -146,7 +140,7 @@ async function runImport({ given, io }: ImportCommandContext, job: PreviewJob, p
     const total = plural(preview.counts.records, 'record')
     io.printError(phase === 'checking' ? `Checking ${total}…` : `${formatCount(records)} of ${total} imported`)
   }
-  await importRecords({ ...job, emit, onRetentionNote: note => io.printError(`Note: ${note}`) }).catch((error: unknown) => {
+  await runner.import(emit).catch((error: unknown) => {
     throw io.signal.aborted ? new CommandFailure(`Stopped after at least ${plural(last.records, 'record')}.`) : error
   })
   const { records, tookMs } = last

@@ -1,0 +1,197 @@
+// `copy`, `slice`, `mask` and `import` with a connection whose password only the running app has.
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import type { CommandIo } from '../../src-main/cli/shell/io.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { createTestKafka, createTopics } from '../helpers/clients/kafkajs-client.ts'
+import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+
+const folder = newDataFolder()
+const loginFile = join(folder, 'login.properties')
+const ids = Array.from({ length: 60 }, (_, id) => id)
+let broker: ProxiedBroker
+let serve: ServeProcess
+let version = ''
+
+beforeAll(async () => {
+  ;[broker, serve] = await Promise.all([startProxiedBroker({ requiresPassword: id => id !== 'others' }), startServe()])
+  version = (JSON.parse(readFileSync(join(serve.dataFolder, 'running.json'), 'utf8')) as { version: string }).version
+  const kafka = createTestKafka(broker.bootstrap, { clientId: 'others' })
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  const topics = ['orders', 'orders-empty', 'imported', 'bare'].map(topic => ({ topic, numPartitions: 1, replicationFactor: 1 }))
+  await createTopics(admin, topics)
+  const toValue = (id: number) => JSON.stringify({ id, email: `user${id}@example.com`, paid: id % 2 === 0 })
+  await producer.send({ topic: 'orders', messages: ids.map(id => ({ key: `K-${id}`, value: toValue(id) })) })
+  // An Avro string without a schema id.
+  await producer.send({ topic: 'bare', messages: [{ value: Buffer.from('\x1eada@example.com') }] })
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+
+  const schemaFolder = join(folder, 'schemas')
+  mkdirSync(schemaFolder)
+  const schema = { type: 'record', name: 'Contact', fields: [{ name: 'email', type: 'string' }] }
+  writeFileSync(join(schemaFolder, 'bare-value.avsc'), JSON.stringify(schema))
+  const workbench = await connectWorkbench(serve.workbench)
+  await workbench.call('settings.write', { schemaFolder })
+  const security = { protocol: 'sasl-plaintext', mechanism: 'PLAIN', username: 'anna' }
+  const settings = { bootstrap: [broker.bootstrap], security, secrets: { password: 'right' } }
+  await workbench.call('connections.add', { ...settings, name: 'staging', readOnly: false })
+  await workbench.call('connections.add', { ...settings, name: 'production', readOnly: true })
+  workbench.close()
+  const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="anna" password="right";'
+  writeFileSync(loginFile, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${jaas}\n`)
+})
+afterAll(async () => {
+  await Promise.all([serve.stop(), broker.close()])
+  for (const path of [folder, serve.dataFolder]) removeDataFolder(path)
+})
+
+/** The app's environment does not have this secret. */
+const environment = (name: string) => (name === 'BROKERBENCH_MASKING_SECRET' ? 'the secret of the command' : undefined)
+const run = (line: string, io: Partial<CommandIo> = {}) =>
+  runCli(line.split(' '), '', { version, dataDirectory: serve.dataFolder, environment, ...io })
+const runInOwnProcess = (line: string) => run(`${line} --command-config ${loginFile}`)
+
+async function expectSameInBothProcesses(line: string, status = 0) {
+  const result = await run(line)
+  expect(result).toEqual(await runInOwnProcess(line))
+  expect(result.status, result.stderr).toBe(status)
+  return result
+}
+
+async function readValues(topic: string, connection = 'staging'): Promise<{ id: number }[]> {
+  const { stdout } = await (connection === 'local' ? run : runInOwnProcess)(
+    `browse ${topic} -c ${connection} --json --from earliest`,
+  )
+  return stdout
+    .split('\n')
+    .filter(Boolean)
+    .map(line => JSON.parse(JSON.parse(line).value))
+}
+const readIds = async (topic: string) => (await readValues(topic)).map(it => it.id)
+
+describe('copy', () => {
+  it('copies from the connection to the local cluster, and back', async () => {
+    expect(await run('copy orders -c staging --to-connection local --create --newest 5 --rate 1MB')).toMatchObject({ status: 0 })
+    expect(await run('copy orders -c local --to-connection staging --to-topic back --create')).toMatchObject({ status: 0 })
+    expect(await readIds('back')).toEqual(ids.slice(-5))
+  })
+
+  it.each([
+    ['--create --newest 3 --query paid:true', 0],
+    ['--create --anonymize --keep-safe --json', 0],
+    ['--create --mask value.missing', 1],
+    ['--offsets 3..7', 1],
+  ])('has the same dry run with %s', async (flags, status) => {
+    await expectSameInBothProcesses(`copy orders -c staging --to-topic never --dry-run ${flags}`, status)
+  })
+
+  it('masks with the secret of the command, and announces the safe values', async () => {
+    const line = 'copy orders -c staging --create --anonymize --keep-safe --json --to-topic'
+    const { stderr } = await run(`${line} masked-1`)
+    await runInOwnProcess(`${line} masked-2`)
+    expect(stderr.match(/value\.paid/g)).toHaveLength(1)
+    expect(await readValues('masked-1')).toHaveLength(ids.length)
+    expect(await readValues('masked-1')).toEqual(await readValues('masked-2'))
+  })
+
+  it('does not write to a read-only connection', async () => {
+    const result = await run('copy orders -c staging --to-connection production --to-topic never --create')
+    expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining('read-only') })
+  })
+
+  /** Starts a slow copy, and interrupts it once some of its records have arrived. */
+  async function interruptCopy(line: string, topic: string, beforeInterrupt = async () => {}) {
+    const interrupt = new AbortController()
+    const copying = run(`${line} --rate 2`, { signal: interrupt.signal })
+    await vi.waitFor(async () => expect(await readIds(topic)).not.toEqual([]), { timeout: 30_000 })
+    await beforeInterrupt()
+    interrupt.abort()
+    const { status, stderr } = await copying
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringMatching(/Stopped after \d+ record/) })
+    return stderr
+  }
+
+  it('resumes after an interruption', async () => {
+    const line = 'copy orders -c staging --to-topic stopped --create'
+    const [resumeOption = '', path = ''] = /--resume (\S+)/.exec(await interruptCopy(line, 'stopped')) ?? []
+    expect(await run(`${line} ${resumeOption}`)).toMatchObject({ status: 0 })
+    removeDataFolder(path)
+    expect(await readIds('stopped')).toEqual(ids)
+  })
+
+  it('resumes from the checkpoint that a crash would leave, but not while the copy is running', async () => {
+    const path = relative('.', join(folder, 'resume.json'))
+    const line = `copy orders -c staging --to-topic crashed --create --resume ${path}`
+    let checkpoint = ''
+    await interruptCopy(line, 'crashed', async () => {
+      checkpoint = readFileSync(path, 'utf8')
+      expect(await run(line)).toMatchObject({ status: 1, stderr: expect.stringContaining('resume.json is already running') })
+    })
+    writeFileSync(path, checkpoint)
+    expect(await run(line)).toMatchObject({ status: 0 })
+    expect(await readIds('crashed')).toEqual(ids)
+    expect((await run(line)).stderr).toContain('Nothing to do')
+  })
+})
+
+describe('slice', () => {
+  it('imports anonymized records into the local cluster, with the same pseudonyms', async () => {
+    const line = 'slice orders -c staging --from -1h --newest 40 --anonymize --keep-safe --rate 9000records --as'
+    const result = await run(`${line} sliced-1`)
+    const ownResult = await runInOwnProcess(`${line} sliced-2`)
+    expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining('sliced-1: 40 records') })
+    expect(result.stderr.match(/value\.paid/g)).toHaveLength(1)
+    expect(ownResult).toMatchObject({ status: 0, stderr: result.stderr })
+    expect(await readValues('sliced-1', 'local')).toHaveLength(40)
+    expect(await readValues('sliced-1', 'local')).toEqual(await readValues('sliced-2', 'local'))
+  })
+
+  it('selects topics with --include', async () => {
+    const path = join(folder, 'orders.bundle')
+    const line = `slice -c staging --out ${path} --overwrite --include`
+    await expectSameInBothProcesses(`${line} order`, 1)
+    await expectSameInBothProcesses(`${line} orders.* --all-topics`, 1)
+    expect(existsSync(path)).toBe(false)
+    for (const { stdout } of [await run(`${line} orders.*`), await runInOwnProcess(`${line} orders.*`)])
+      expect(stdout).toMatch(/\norders: 60 records.*\norders-empty: 0 records.*\n$/)
+  })
+})
+
+describe('mask', () => {
+  it.each([
+    ['orders', 0],
+    ['orders --anonymize', 0],
+    ['orders --mask value.missing', 1],
+    ['orders,bare', 1],
+  ])('prints the same for %s', async (words, status) => {
+    await expectSameInBothProcesses(`mask ${words} -c staging`, status)
+  })
+
+  it.each(['mask bare', 'copy bare --to-topic never --create --dry-run'])('uses the schema folder in %s', async line => {
+    const { stdout } = await expectSameInBothProcesses(`${line} -c staging --mask value.email`)
+    expect(stdout).toContain('value.email')
+  })
+})
+
+describe('import', () => {
+  const path = relative('.', join(folder, 'records.jsonl'))
+  beforeAll(() => writeFileSync(path, '{"key":"a","value":{"id":1}}\n'))
+
+  it.each([
+    ['imported --dry-run', 0],
+    ['imported --json', 0],
+    ['orders-empty --encode', 1],
+    ['bare', 1],
+  ])('prints the same for --topic %s', async (words, status) => {
+    await expectSameInBothProcesses(`import ${path} -c staging --topic ${words}`, status)
+  })
+
+  it('does not write to a read-only connection', async () => {
+    const result = await run(`import ${path} -c production --topic orders-empty`)
+    expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining('read-only') })
+  })
+})
