@@ -117,8 +117,8 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
       const check = await openWriteCheck(request, cluster)
       // `autoDecoders` detects the formats of keys and values, because this request names none.
       const decoding = createRequestDecoding(context, autoDecoders(request.topic), schemas)
-      const { timeZone } = sources.get(request.connection)
-      return await previewImport({ client, request, path: request.path, timeZone, decoding, check, signal })
+      const { timeZone, registry } = sources.get(request.connection)
+      return await previewImport({ client, registry, request, path: request.path, timeZone, decoding, check, signal })
     },
     'transfer.import': (request, { signal }) =>
       runWithOwnClient(context, request.connection, async function* (cluster) {

@@ -3,6 +3,7 @@
 // number, can look like such a prefix by chance. So a fetched schema is only a *candidate* until a record is known to use it.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { refused } from '../../base/failures.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { orFailure, registryClient, type RegistryClient } from '../../connections/registry/client.ts'
 import { schemaReader } from '../../connections/registry/schema-reader.ts'
 import { schemasById } from '../../connections/registry/schemas-by-id.ts'
@@ -10,7 +11,6 @@ import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import { type Framing, isApicurioHeader } from '../../formats/decoders/schemas/framings.ts'
 import { findFraming, type RecordPart, recordParts, type SourceSchema } from '../../formats/decoders/schemas/schema-ids.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import type { CopyContext } from './copy-context.ts'
 import type { TargetSchema } from './register-copied-schema.ts'
 
 /** A schema of the registry that the keys, or the values, seem to refer to. `part` says which of the two. */
@@ -27,6 +27,15 @@ export interface CandidateSchema extends SourceSchema {
   inTarget?: TargetSchema | undefined
 }
 
+export type RecordBytes = Pick<LogRecord, 'key' | 'value' | 'headers'>
+
+export interface SchemaLookupContext {
+  readonly registry: HttpAddress | null
+  /** The topic that the records come from. */
+  readonly topic: string
+  readonly signal: AbortSignal
+}
+
 type SchemaLookup = CandidateSchema | 'not-found'
 
 /** The cache must be bounded, because numeric keys and values can look like any schema id. */
@@ -34,7 +43,7 @@ const cachedLookupsMax = 10_000
 export const copyWithoutSchemasHint = 'To copy the bytes as they are, copy without schemas.'
 
 export class CandidateSchemas {
-  readonly #context: CopyContext
+  readonly #context: SchemaLookupContext
   readonly #side: 'source' | 'target'
   /** Null if no registry is known for that side. */
   readonly #registry: RegistryClient | null
@@ -42,19 +51,19 @@ export class CandidateSchemas {
   /** The lookups for the records that are being processed. There may be more of them than the cache can hold. */
   readonly #currentLookups = new Map<string, SchemaLookup>()
 
-  constructor(context: CopyContext, side: 'source' | 'target') {
-    const { registry } = context[side]
+  constructor(context: SchemaLookupContext, side: 'source' | 'target') {
+    const { registry } = context
     this.#context = context
     this.#side = side
     this.#registry = registry && registryClient(registry)
   }
 
   /** Looks up everything in these records that looks like a schema id. Throws REFUSED if the registry fails. */
-  async lookUp(records: readonly LogRecord[]): Promise<void> {
+  async lookUp(records: readonly RecordBytes[]): Promise<void> {
     this.#currentLookups.clear()
     for (const part of recordParts)
       for (const record of records) {
-        const framing = findFraming(this.#context.request.topic, part, record)
+        const framing = findFraming(this.#context.topic, part, record)
         if (framing === undefined) continue
         const key = toLookupKey(part, framing)
         if (this.#currentLookups.has(key)) continue
@@ -83,7 +92,7 @@ export class CandidateSchemas {
 
   async #fetch(framing: Framing, part: RecordPart): Promise<SchemaLookup> {
     const registry = this.#registry
-    const { request, signal } = this.#context
+    const { topic, signal } = this.#context
     // Ids in the headers of Apicurio's serializers are not supported, so they are treated as unknown.
     if (registry === null || isApicurioHeader(framing)) return 'not-found'
     // A record names its schema by an id or a GUID. The result has that schema, the schemas that it references, and its numeric id.
@@ -108,7 +117,7 @@ export class CandidateSchemas {
       part,
       schema,
       sourceSchemas: schemas,
-      sourceVersion: schema.versions.find(it => it.subject === `${request.topic}-${part}`)?.version,
+      sourceVersion: schema.versions.find(it => it.subject === `${topic}-${part}`)?.version,
       isUsed: false,
     }
   }

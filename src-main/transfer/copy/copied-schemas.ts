@@ -25,9 +25,13 @@ export class CopiedSchemas {
     const { source, target } = context
     this.#context = context
     this.#targetRegistry = target.registry && registryClient(target.registry)
-    this.#candidates = new CandidateSchemas(context, 'source')
+    const lookup = { topic: context.request.topic, signal: context.signal }
+    this.#candidates = new CandidateSchemas({ ...lookup, registry: source.registry }, 'source')
     this.#idFinder = new SchemaIdFinder(context.request.topic, this.#candidates.find)
-    this.#unchangedIdCheck = source.registry === null && target.registry !== null ? new UnchangedIdCheck(context) : undefined
+    this.#unchangedIdCheck =
+      source.registry === null && target.registry !== null
+        ? new UnchangedIdCheck({ ...lookup, registry: target.registry }, context.request.to.topic)
+        : undefined
   }
 
   /** Collects the schemas of these records for `register`. Throws REFUSED. */

@@ -1,42 +1,51 @@
 // If the source's registry is not known, a copy leaves schema ids unchanged, and the target's consumers resolve them in their own registry.
 // That is correct if both clusters share it, so a copy is rejected only if the target's registry shows that an id means something else.
+// An import also leaves ids unchanged, and warns by the same rule.
 import { refused } from '../../base/failures.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { isNumberSize, type SchemaId, SchemaIdFinder } from '../../formats/decoders/schemas/schema-ids.ts'
 import { matchesSchema } from '../../formats/decoders/schemas/schema-match.ts'
 import { removeContext } from '../../formats/decoders/schemas/subject-relation.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
 import { formatList } from '../../shared/text/lists.ts'
-import { CandidateSchemas, copyWithoutSchemasHint } from './candidate-schemas.ts'
-import type { CopyContext } from './copy-context.ts'
+import { CandidateSchemas, copyWithoutSchemasHint, type RecordBytes, type SchemaLookupContext } from './candidate-schemas.ts'
 
 export class UnchangedIdCheck {
-  readonly #context: CopyContext
+  readonly #context: SchemaLookupContext
+  readonly #targetTopic: string
   readonly #targetSchemas: CandidateSchemas
   readonly #idFinder: SchemaIdFinder
   /** After the registry has failed once, it gets no further requests, because each could wait for a timeout. */
   #registryProblem: string | undefined
 
-  constructor(context: CopyContext) {
+  /** `context` has the target's registry. */
+  constructor(context: SchemaLookupContext, targetTopic: string) {
+    this.#targetTopic = targetTopic
     this.#context = context
     this.#targetSchemas = new CandidateSchemas(context, 'target')
-    this.#idFinder = new SchemaIdFinder(context.request.topic, this.#targetSchemas.find)
+    this.#idFinder = new SchemaIdFinder(context.topic, this.#targetSchemas.find)
   }
 
   /** Throws REFUSED if the target's consumers would decode one of these records with the schema of an unrelated topic. */
-  async assertNotMisread(records: readonly LogRecord[]): Promise<void> {
-    if (this.#registryProblem === undefined) await this.#lookUp(records)
-    if (this.#registryProblem !== undefined) return
-    const { topic, to } = this.#context.request
-    for (const record of records) this.#idFinder.observe(record)
-    const misread = records.flatMap(it => this.#idFinder.find(it)).find(it => isMisread(it, [topic, to.topic]))
-    if (misread === undefined) return
-    const { id, subjects } = misread.source
+  async assertNotMisread(records: readonly RecordBytes[]): Promise<void> {
+    const problem = await this.describeMisreading(records)
+    if (problem === undefined) return
     throw refused(
-      `the ${misread.part}s have schema ID ${id}, which belongs to ${formatList([...new Set(subjects)])} in the target’s registry, so consumers there would misread them`,
+      `the ${problem}`,
       `Name the source’s schema registry, so that its schemas are copied too. ${copyWithoutSchemasHint}`,
       'SCHEMAS_UNAVAILABLE',
     )
+  }
+
+  /** Says which id the target's consumers would misread, if any, in a text that completes "the …". */
+  async describeMisreading(records: readonly RecordBytes[]): Promise<string | undefined> {
+    if (this.#registryProblem === undefined) await this.#lookUp(records)
+    if (this.#registryProblem !== undefined) return undefined
+    for (const record of records) this.#idFinder.observe(record)
+    const topics = [this.#context.topic, this.#targetTopic]
+    const misread = records.flatMap(it => this.#idFinder.find(it)).find(it => isMisread(it, topics))
+    if (misread === undefined) return undefined
+    const { id, subjects } = misread.source
+    return `${misread.part}s have schema ID ${id}, which belongs to ${formatList([...new Set(subjects)])} in the target’s registry, so consumers there would misread them`
   }
 
   notes(): string[] {
@@ -44,7 +53,7 @@ export class UnchangedIdCheck {
     return [`It is not known whether the target’s consumers would misread the records: ${this.#registryProblem}.`]
   }
 
-  async #lookUp(records: readonly LogRecord[]): Promise<void> {
+  async #lookUp(records: readonly RecordBytes[]): Promise<void> {
     try {
       await this.#targetSchemas.lookUp(records)
     } catch (error) {

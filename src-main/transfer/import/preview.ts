@@ -1,7 +1,9 @@
 // The preview of an import. It validates the start of the file, checks the first records against the target topic, and returns them as
 // rows, together with warnings about what the user may not expect.
+import { basename } from 'node:path'
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
@@ -9,6 +11,7 @@ import type { ImportCounts, ImportPreview, ImportRow } from '../../contract/view
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { type ReadRecord, type RecordFile, validateRecords } from './record-file.ts'
 import type { KeyVerdict } from '../../records/produce/write-check/topic-keys.ts'
+import { UnchangedIdCheck } from '../copy/unchanged-id-check.ts'
 import { warnOfFilePartitioning } from './file-partitioning.ts'
 import { openCheckedFile, openRecordFile } from './open-record-file.ts'
 import { checkedRecordsMax, summarizeWarnings, toBytes, type WriteCheck } from '../../records/produce/write-check/write-check.ts'
@@ -26,6 +29,7 @@ export interface PreviewJob {
   readonly decoding: Decoding
   /** Checks whether records fit the format that the target topic already uses. */
   readonly check: WriteCheck
+  readonly registry: HttpAddress | null
   readonly signal: AbortSignal
 }
 
@@ -64,6 +68,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     ...(partitioning && { partitioning }),
     warnings: [
       ...formatCheck.warnings,
+      ...(await warnOfForeignIds(job, firstRecords)),
       ...keyWarnings.map(it => it.text),
       ...caveats.warnings,
       ...warnOfOrder(file),
@@ -86,6 +91,17 @@ async function checkFormat(check: WriteCheck, firstRecords: readonly ReadRecord[
   const records = firstRecords.map(it => it.record)
   const locate = (index: number) => `in line ${firstRecords[index]?.line}`
   return summarizeWarnings(await check.findWarnings(records, { locate }))
+}
+
+/** Warns if the schema ids in the file belong to unrelated topics. Importing exact bytes is legitimate, so this is no error. */
+async function warnOfForeignIds({ registry, request, path, signal }: PreviewJob, firstRecords: readonly ReadRecord[]) {
+  if (registry === null) return []
+  // Only the name of an exported file says which topic its records come from, as in `orders-2026-11-20-1403.raw.jsonl`.
+  const check = new UnchangedIdCheck({ registry, topic: basename(path), signal }, request.topic)
+  const problem = await check.describeMisreading(firstRecords.map(it => toBytes(it.record)))
+  return problem === undefined
+    ? check.notes()
+    : [`The ${problem} if they were exported from a cluster with another registry. In that case, copy the topic instead.`]
 }
 
 /**

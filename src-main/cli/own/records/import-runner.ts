@@ -35,7 +35,7 @@ export async function openImportRunner(context: ImportCommandContext, request: I
   const check = await WriteCheck.open({ client, topic, registry, schemas: decoders.schemas })
   // Each request to a broker adds a listener, which Node would report as a leak.
   setMaxListeners(0, signal)
-  const job = { client, request, path, timeZone, decoding, check, signal }
+  const job = { client, registry, request, path, timeZone, decoding, check, signal }
   return { hasRegistry: registry !== null, preview: () => previewImport(job), import: emit => importRecords({ ...job, emit }) }
 }
 
