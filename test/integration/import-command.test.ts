@@ -46,7 +46,7 @@ describe('import', () => {
     expect(await importText('a.csv', 'sensor,value\na,1\n', 'empty')).toEqual(failure('“sensor” would be left out'))
     expect(await importText('a.csv', 'id,message,to\na,x,y\n', 'empty', '--key-field', 'id')).toEqual(failure('--value-field'))
     expect(await importText('a.csv', 'id,note\na,x\n', 'empty', '--key-field', 'di')).toEqual(failure('“di”'))
-    expect(await importText('a.txt', 'x\n', 'empty', '--encode')).toEqual(failure('--registry'))
+    expect(await importText('a.txt', 'x\n', 'empty', '--encode')).toEqual(failure('register the subject empty-value'))
     expect(await importText('a.csv', 'id,total\n1,2\n1,2,3\n', 'empty', '--whole-value')).toEqual(failure('would be skipped'))
     expect(await importText('a.txt', 'x\n', 'missing')).toEqual(failure('does not exist'))
     expect(await cluster.produce('empty', [{ value: 'first' }])).toMatchObject([{ offset: 0 }])
@@ -71,7 +71,7 @@ describe('import', () => {
     const { id } = (await (await fetch(`${registry}/subjects/people-value/versions`, request)).json()) as { id: number }
     await cluster.createTopics(['invoices', 'prod.people'])
     const value = Buffer.from([0, 0, 0, 0, id, 10, ...Buffer.from('INV-1')])
-    const line = JSON.stringify({ partition: 0, offset: 0, key: null, value: value.toString('base64'), headers: [] })
+    const line = JSON.stringify({ partition: 0, offset: 0, keyBase64: null, valueBase64: value.toString('base64') })
     const run = (name: string, topic: string) => importText(`${name}.raw.jsonl`, line, topic, '--registry', registry)
     const warning = `The values have schema ID ${id}, which belongs to people-value`
     expect(await run('export', 'invoices')).toMatchObject({ status: 0, stderr: expect.stringContaining(warning) })
