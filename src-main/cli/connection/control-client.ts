@@ -17,7 +17,8 @@ export interface ControlCallOptions<Item = never> {
   /** Cancels the operation. With a signal, there is no timeout. */
   readonly signal?: AbortSignal
   readonly timeoutMs?: number | undefined
-  readonly onItem?: (item: Item) => void
+  /** If it returns a promise, the stream pauses until that has resolved. */
+  readonly onItem?: (item: Item) => unknown
 }
 
 /** What to do if no cluster is running, unless the caller has more specific advice. */
@@ -73,7 +74,7 @@ export async function sendControlMessage(
     if (response?.proof !== file.proof) break
     throwIfRejected(response, endpoint)
     if (!('item' in response)) return response.answer
-    onItem?.(response.item as never)
+    await onItem?.(response.item as never)
   }
   // No result has arrived.
   const wasCancelled = options.signal?.aborted === true

@@ -66,7 +66,7 @@ async function encodeRecordPart(check: WriteCheck, request: EncodeRequest, part:
 
 /** It is easy to ask for the value's schema and forget the key's, and the topic's consumers could not read such a record. */
 async function rejectPlainKey(check: WriteCheck, topic: string, key: Uint8Array): Promise<void> {
-  if (decodeIfText(key) !== undefined && (await check.hasSubject('key')))
+  if (decodeIfText(key) !== undefined && (await check.findSubject('key')).latest !== undefined)
     throw badInput(`the key is plain text, but the registry has the subject ${topic}-key`, 'Encode the key with its schema too.')
 }
 

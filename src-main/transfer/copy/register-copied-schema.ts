@@ -42,7 +42,7 @@ export async function findOrRegisterSchema(
   const { registry, resolvedSchema, isDryRun, signal } = registration
   const references = await findOrRegisterReferences(registration, schema)
   const schemaForTarget = { subject, type: schema.type, schema: schema.schema, references }
-  return await orFailure(`register schema ${schema.id} of the source under ${subject}`, async () => {
+  return await orFailure(`register schema ${schema.id} of the source under ${subject} in the target’s registry`, async () => {
     // A dry run has not registered the missing references.
     const targetLacksReferences = references.length < schema.references.length
     if (targetLacksReferences) {

@@ -3,6 +3,7 @@
 import { basename } from 'node:path'
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { refused } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -64,7 +65,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     // Says why the file can be parsed in more than one way, if it can. The user has to resolve that before importing.
     unclear: file.unclear(),
     ...(encodeAs !== undefined && { encodeAs }),
-    ...(request.requiresFormat === true && !(await check.canEncode()) && { lacksFormat: true }),
+    ...(request.requiresFormat === true && (await lacksFormat(check)) && { lacksFormat: true }),
     ...(partitioning && { partitioning }),
     warnings: [
       ...formatCheck.warnings,
@@ -91,6 +92,14 @@ async function checkFormat(check: WriteCheck, firstRecords: readonly ReadRecord[
   const records = firstRecords.map(it => it.record)
   const locate = (index: number) => `in line ${firstRecords[index]?.line}`
   return summarizeWarnings(await check.findWarnings(records, { locate }))
+}
+
+/** Throws REFUSED if that is not known, because the registry cannot be read. */
+async function lacksFormat(check: WriteCheck): Promise<boolean> {
+  if (await check.canEncode()) return false
+  const { name, problem } = await check.findSubject('value')
+  if (problem !== undefined) throw refused(`cannot read the subject ${name} from the schema registry: ${problem}`)
+  return true
 }
 
 /** Warns if the schema ids in the file belong to unrelated topics. Importing exact bytes is legitimate, so this is no error. */

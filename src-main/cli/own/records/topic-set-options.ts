@@ -86,7 +86,7 @@ export async function listDecodersOfSet(app: AppCalls, set: TypedTopicSet, given
   return { topics: { kind: 'names', names } as const, decoders: names.map(topic => ({ topic, ...toDecoderInput(given) })) }
 }
 
-function requireTopics(names: string[], set: TopicSet): string[] {
+export function requireTopics(names: string[], set: TopicSet): string[] {
   if (names.length > 0) return names
   if (set.kind !== 'pattern') throw new CommandFailure('the cluster has no topics, apart from internal ones')
   throw new CommandFailure(

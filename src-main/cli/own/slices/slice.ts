@@ -19,7 +19,7 @@ import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { parseLocalNames, sliceOptions, parseSliceRequest, parseTopicPattern, type SliceCommand } from './slice-options.ts'
 import type { CommandDecoders } from '../records/command-decoding.ts'
 import { selectDecoding, toDecoderInput } from '../records/selection-options.ts'
-import { listDecodersOfSet } from '../records/topic-set-options.ts'
+import { listDecodersOfSet, requireTopics } from '../records/topic-set-options.ts'
 import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
@@ -117,11 +117,8 @@ async function writeInApp(context: SliceCommand, app: AppCalls, { request, patte
 
 async function writeInOwnProcess(context: SliceCommand, source: DecodedSource, { request, pattern, masking, path }: SliceJob) {
   const { given, io } = context
-  const topics = pattern === undefined ? request.topics : await listTopicsInSet(source.client, pattern, io.signal)
-  if (topics?.length === 0)
-    throw new CommandFailure(
-      withoutControls(`no topic matches ${given.include}; a pattern must match the whole name, as in orders.*`),
-    )
+  const topics =
+    pattern === undefined ? request.topics : requireTopics(await listTopicsInSet(source.client, pattern, io.signal), pattern)
   const options = createTakeOptions(context, source, { masking, hasFilter: Boolean(request.filter) })
   return await writeSlice({ ...request, topics }, source, { path, overwrite: given.overwrite }, options)
 }

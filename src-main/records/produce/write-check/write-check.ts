@@ -27,6 +27,7 @@ import { type PartitionerName, partitionKey } from '../../../../broker-core/kafk
 import type { Partitioner } from '../../../../broker-core/client/producer/partitioners.ts'
 import type { PartitionerChoice } from '../../../contract/partitioners.ts'
 import type { KeyCheckOptions, KeyedRecord, KeyVerdict, TopicKeys } from './topic-keys.ts'
+import type { SubjectOfPart } from './subject-lookup.ts'
 
 /** In a bulk write, only this many records get the format check. The rules are checked for every record. */
 export const checkedRecordsMax = 200
@@ -144,9 +145,9 @@ export class WriteCheck {
     return { warnings, properties: { 'partitioner.class': isDefault ? null : partitioner } }
   }
 
-  /** Whether the registry has the subject that is named after the topic, such as `orders-key`. */
-  async hasSubject(part: Part): Promise<boolean> {
-    return (await this.#topicUsage.findSubject(part)).latest !== undefined
+  /** Looks up the subject that is named after the topic, such as `orders-key`. */
+  findSubject(part: Part): Promise<SubjectOfPart> {
+    return this.#topicUsage.findSubject(part)
   }
 
   /** Throws unless the part can be written as the topic's consumers expect it. */
