@@ -4,7 +4,7 @@ import { z } from 'zod'
 import type { ComparisonHint } from '../../contract/views/comparison.ts'
 import { parseSelection } from '../own/records/selection-options.ts'
 import { CommandFailure } from '../shell/failure.ts'
-import { toMessagesPage, toRecordPage } from './mcp-selection.ts'
+import { parseTopicArgument, toMessagesPage, toRecordPage } from './mcp-selection.ts'
 import { tool } from './mcp-tool.ts'
 
 /** What the agent can do about a hint in the result. */
@@ -31,12 +31,14 @@ export const compareTopicsTool = tool({
   },
   output: {
     state: z.string(),
+    warnings: z.array(z.string()),
     counts: z.record(z.string(), z.number().nullable()),
     records: z.array(z.looseObject({ kind: z.string(), partition: z.number(), offset: z.number() })),
   },
   effect: 'reads',
-  async run({ topic, toTopic, link, toLink, content, settled, ...given }, cluster) {
-    const selection = parseSelection(given)
+  async run({ topic: topicList, toTopic, link, toLink, content, settled, ...given }, cluster, onNote) {
+    const topic = parseTopicArgument(topicList, ', and the second one in `toTopic`')
+    const selection = parseSelection(given, { onNote })
     const to = { connection: cluster.connection, topic: toTopic, link: toLink }
     const request = { topic, to, link, comparesContent: content, isSettled: settled, ...selection }
     const result = await cluster.run('records.compare', request)

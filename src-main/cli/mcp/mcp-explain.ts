@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { parseSelection } from '../own/records/selection-options.ts'
 import { followIfReadable, parseRecordChoice } from '../own/records/read-history.ts'
-import { checkDecoders, toMessagesPage, toRecordPage } from './mcp-selection.ts'
+import { checkDecoders, parseTopicArgument, toMessagesPage, toRecordPage } from './mcp-selection.ts'
 import { tool } from './mcp-tool.ts'
 
 export const explainRecordTool = tool({
@@ -29,7 +29,8 @@ export const explainRecordTool = tool({
     downstream: z.looseObject({ summary: z.string() }),
   },
   effect: 'reads',
-  async run({ topic, downstream: wantsDownstream, link, ...given }, cluster) {
+  async run({ topic: topicList, downstream: wantsDownstream, link, ...given }, cluster, onNote) {
+    const topic = parseTopicArgument(topicList)
     const record = parseRecordChoice(given)
     const fullHistory = await cluster.call('records.explain', { topic, record, ...(await checkDecoders(cluster, given)) })
     const { groups, matches, ...history } = fullHistory
@@ -42,7 +43,7 @@ export const explainRecordTool = tool({
     const shownHistory = history.outcome === 'lost' ? (position?.leaderEpoch ?? 'shown') : 'shown'
     const page =
       position === null
-        ? toMessagesPage(topic, parseSelection({}), given)
+        ? toMessagesPage(topic, parseSelection({}, { onNote }), given)
         : [...toRecordPage(topic, position), 'history', String(shownHistory)]
     return {
       about: { ...history, downstream, olderMatches, hasMoreMatches: matches?.hasMore },

@@ -188,12 +188,13 @@ export const groupLagHistory = tool({
     events: z.array(z.looseObject({})),
     notes: z.array(z.looseObject({})),
     remainingBytes: z.number().nullable(),
+    warnings: z.array(z.string()),
     intervalMs: z.number(),
     samples: z.array(z.looseObject({ time: z.string(), lag: z.number().nullable(), lagKind: z.string() })),
   },
   effect: 'reads',
-  async run({ group, maxDownloadBytes: bytesMax = null, ...times }, cluster) {
-    const range = parseHistoryRange(times, { timeZone: localTimeZone(), nowMs: Date.now() })
+  async run({ group, maxDownloadBytes: bytesMax = null, ...times }, cluster, onNote) {
+    const range = parseHistoryRange(times, { timeZone: localTimeZone(), nowMs: Date.now() }, onNote)
     const past = await readGroupHistory(
       { app: cluster.isSampledByApp ? cluster : undefined, rebuild: request => cluster.call('groups.rebuildHistory', request) },
       { fromMs: Math.max(0, range.fromMs), toMs: range.toMs, group, bytesMax },

@@ -17,6 +17,7 @@ import {
   checkDecoders,
   dataNote,
   listCustomDecoders,
+  parseTopicArguments,
   type RecordsRequest,
   summarizeExplanation,
   toMessagesPage,
@@ -85,24 +86,33 @@ export const readRecords = tool({
     errors: z.array(z.looseObject({ id: z.string(), records: z.number() })).describe('only with deadLetters'),
   },
   effect: 'reads',
-  async run({ topic, topics, topicPattern, deadLetters, count = recordsDefault, whole = false, ...given }, cluster) {
+  async run(
+    { topic: topicList, topics, topicPattern, deadLetters, count = recordsDefault, whole = false, ...given },
+    cluster,
+    onNote,
+  ) {
     const { partition, offset, from } = given
-    if ([topic, topics, topicPattern].filter(it => it !== undefined).length !== 1)
+    if ([topicList, topics, topicPattern].filter(it => it !== undefined).length !== 1)
       throw new CommandFailure('give exactly one of `topic`, `topics` and `topicPattern`')
     if (offset !== undefined && from !== undefined) throw new CommandFailure('give `from` or `offset`, not both')
     // The parser of the `browse` command is reused.
-    const selection = parseSelection({
-      ...given,
-      partition: partition === undefined ? [] : [String(partition)],
-      offsets: offset === undefined ? undefined : `${offset}..`,
-    })
+    const selection = parseSelection(
+      {
+        ...given,
+        partition: partition === undefined ? [] : [String(partition)],
+        offsets: offset === undefined ? undefined : `${offset}..`,
+      },
+      { onNote },
+    )
+    const names = parseTopicArguments(topicList === undefined ? (topics ?? []) : [topicList])
+    const topic = topicList !== undefined && names.length === 1 ? names[0] : undefined
     const request = { given, selection, count, whole, wantsNewest: from === undefined && offset === undefined }
     if (topic === undefined) {
       const { keyDecoder, valueDecoder } = given
       const forOneTopic = Object.entries({ partition, offset, keyDecoder, valueDecoder, whole, deadLetters })
       const [name] = forOneTopic.find(([, value]) => value !== undefined && value !== false) ?? []
       if (name !== undefined) throw new CommandFailure(`\`${name}\` applies to only one topic: name it with \`topic\``)
-      return await searchTopics(cluster, toTopicSet(topics, topicPattern), request)
+      return await searchTopics(cluster, toTopicSet(names, topicPattern), request)
     }
     if (offset !== undefined && partition === undefined) {
       const { partitions } = await cluster.call('topics.detail', { topic })
@@ -150,8 +160,8 @@ async function readTopic(cluster: ClusterApi, topic: string, request: RecordsReq
   }
 }
 
-function toTopicSet(names: readonly string[] | undefined, pattern = '.*'): TopicSet {
-  if (names !== undefined) return { kind: 'names', names }
+function toTopicSet(names: readonly string[], pattern = '.*'): TopicSet {
+  if (names.length > 0) return { kind: 'names', names }
   return pattern === '.*' ? { kind: 'all' } : { kind: 'pattern', pattern }
 }
 

@@ -45,9 +45,9 @@ export const resetOffsets = tool({
     plan: z.array(z.looseObject({ topic: z.string(), partition: z.number(), before: z.number(), offset: z.number() })),
   },
   effect: 'replaces',
-  async run(given, cluster) {
+  async run(given, cluster, onNote) {
     const { group, topic, partition, execute } = given
-    const target = parseTarget(given)
+    const target = parseTarget(given, onNote)
     const scope = [{ topic, partitions: partition === undefined ? null : [partition] }]
     const { rows, blocked: membersReason } = await cluster.call('groups.planReset', { group, target, scope })
     if (target.kind === 'offset') for (const row of rows) assertInLog(target.offset, row)
@@ -89,8 +89,8 @@ interface TargetArguments {
   readonly offset?: number | undefined
 }
 
-function parseTarget({ to, partition, offset }: TargetArguments): ResetTarget {
-  if (to !== undefined && offset === undefined) return parseTo(to)
+function parseTarget({ to, partition, offset }: TargetArguments, onNote: (note: string) => void): ResetTarget {
+  if (to !== undefined && offset === undefined) return parseTo(to, onNote)
   if (to !== undefined || offset === undefined) throw new CommandFailure('pass either to or offset')
   if (partition === undefined) throw new CommandFailure('pass partition with offset, because each partition has its own offsets')
   return { kind: 'offset', offset }
@@ -99,11 +99,11 @@ function parseTarget({ to, partition, offset }: TargetArguments): ResetTarget {
 /** The form of Kafka's `--to-datetime`. Without a zone it is UTC, as in that tool, whereas other times are local. */
 const kafkaTimePattern = /^\s*\d{4}-\d\d-\d\dT/
 
-function parseTo(to: string): ResetTarget {
+function parseTo(to: string, onNote: (note: string) => void): ResetTarget {
   if (to === 'latest') return { kind: to }
   // Only Kafka's form allows 24:00 for the end of a day.
   if (to.includes('T24:')) return { kind: 'time', timestampMs: parseResetTimestamp(to) }
-  const { start } = parseSelection({ from: to }, kafkaTimePattern.test(to) ? { timeZone: 'UTC' } : {})
+  const { start } = parseSelection({ from: to }, { onNote, ...(kafkaTimePattern.test(to) && { timeZone: 'UTC' }) })
   return start.kind === 'time' ? start : { kind: 'earliest' }
 }
 

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { describeLimit } from '../../base/calls/parse-input.ts'
 import { describeHint } from '../own/records/command-decoding.ts'
 import { parseSelection } from '../own/records/selection-options.ts'
-import { checkDecoders, toMessagesPage } from './mcp-selection.ts'
+import { checkDecoders, parseTopicArgument, toMessagesPage } from './mcp-selection.ts'
 import { tool } from './mcp-tool.ts'
 
 export const fieldStats = tool({
@@ -45,9 +45,10 @@ export const fieldStats = tool({
     warnings: z.array(z.string()),
   },
   effect: 'reads',
-  async run({ topic, field, by, latest, top, partition, overTime: wantsOverTime, ...given }, cluster) {
+  async run({ topic: topicList, field, by, latest, top, partition, overTime: wantsOverTime, ...given }, cluster, onNote) {
+    const topic = parseTopicArgument(topicList)
     // The CLI's parser is reused, which takes partitions as a list of strings.
-    const selection = parseSelection({ ...given, partition: partition === undefined ? [] : [String(partition)] })
+    const selection = parseSelection({ ...given, partition: partition === undefined ? [] : [String(partition)] }, { onNote })
     const request = { topic, field, by, latest, top, ...selection, ...(await checkDecoders(cluster, given)) }
     const { top: rows, overTime, formatHint, grouping, ...figures } = await cluster.run('records.stats', request)
     const warnings = formatHint && { warnings: [describeHint(formatHint, 'argument')] }

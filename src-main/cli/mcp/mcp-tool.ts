@@ -34,13 +34,22 @@ export interface ToolResult {
   readonly link: Pick<ClusterLink, 'page' | 'from' | 'until'>
 }
 
-/** Defines a tool. `given` has been validated with `input`. */
+/** Defines a tool. `given` has been validated with `input`. `onNote` adds what was assumed about an argument to the result's warnings. */
 export const tool = <I extends Fields>(
   definition: Omit<Tool, 'input' | 'run'> & {
     readonly input: I
-    run(given: Given<I>, cluster: ClusterApi): Promise<ToolResult>
+    run(given: Given<I>, cluster: ClusterApi, onNote: (note: string) => void): Promise<ToolResult>
   },
-): Tool => definition
+): Tool => ({
+  ...definition,
+  async run(given, cluster) {
+    const notes: string[] = []
+    const result = await definition.run(given as Given<I>, cluster, note => notes.push(note))
+    if (notes.length === 0) return result
+    const warnings = (result.about?.['warnings'] ?? []) as readonly string[]
+    return { ...result, about: { ...result.about, warnings: [...notes, ...warnings] } }
+  },
+})
 
 export const truncateForResponse = (text: string | null, charactersMax = 2_000): string | null =>
   text === null || text.length <= charactersMax

@@ -12,8 +12,6 @@ export type ParsedTime =
       readonly timestampMs: number
       /** A note for the user, or null. */
       readonly note: string | null
-      /** Set for a pasted time without a year. The note names it too. */
-      readonly assumedYear?: number
     }
   /** `isUnclear` is set if the date is ambiguous. */
   | { readonly problem: string; readonly isUnclear?: true }

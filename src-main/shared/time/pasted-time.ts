@@ -35,7 +35,7 @@ function parsePasted({ text, assumedYear, ignoresRest }: RewrittenTime, parse: (
     ignoresRest && 'ignoring the text after the time',
     parsed.note,
   ]
-  return { ...parsed, note: notes.filter(Boolean).join('; ') || null, ...(assumedYear !== undefined && { assumedYear }) }
+  return { ...parsed, note: notes.filter(Boolean).join('; ') || null }
 }
 
 /** Only the start of a log line can be its time. */

@@ -7,7 +7,10 @@ it.each([
   ['5..', 5, null],
   ['..9', 0, 10],
 ])('parses --offsets %s', (offsets, offset, untilOffset) => {
-  expect(parseSelection({ offsets })).toMatchObject({ start: { kind: 'offset', offset }, untilOffset })
+  expect(parseSelection({ offsets }, { onNote: () => undefined })).toMatchObject({
+    start: { kind: 'offset', offset },
+    untilOffset,
+  })
 })
 
 it.each([
@@ -20,7 +23,7 @@ it.each([
   [{ query: 'a (b' }, 'invalid query at character 3 (()'],
   [{ key: 'a', 'key-hex': '61' }, 'give --key or --key-hex, not both'],
 ])('rejects %j', (given, message) => {
-  expect(() => parseSelection(given)).toThrow(message)
+  expect(() => parseSelection(given, { onNote: () => undefined })).toThrow(message)
 })
 
 it.each([
@@ -38,16 +41,7 @@ it.each(['0', '2000.5', '100B', 'fast'])('rejects --rate %s', input => {
 })
 
 it('combines --query with the other filters, and fixes its current time', () => {
-  expect(parseSelection({ key: 'k', query: 'at>-1h js: value.ok' }, { nowMs: 5 }).filter).toMatchObject({
+  expect(parseSelection({ key: 'k', query: 'at>-1h js: value.ok' }, { nowMs: 5, onNote: () => undefined }).filter).toMatchObject({
     filters: [{ kind: 'key' }, { kind: 'query', text: 'at>-1h', nowMs: 5 }, { kind: 'javascript', expression: 'value.ok' }],
   })
-})
-
-it('assumes a year only for a command that says so', () => {
-  const given = { from: 'Dec 31 09:00:00' }
-  const nowMs = Date.UTC(2027, 0, 1, 12)
-  expect(() => parseSelection(given, { nowMs })).toThrow('add the year, such as 2026')
-  const notes: string[] = []
-  parseSelection(given, { nowMs, onNote: note => notes.push(note) })
-  expect(notes).toEqual(['Dec 31 09:00:00: assuming the year 2026'])
 })

@@ -21,7 +21,7 @@ it.each([
 ])('reads %s', (text, utc) => {
   const parsed = parseFrom(text, newYear)
   expect(parsed).toMatchObject({ timestampMs: Date.parse(`2026-11-03T${utc}Z`) })
-  expect(parsed).not.toHaveProperty('assumedYear')
+  expect(parsed).not.toMatchObject({ note: expect.stringContaining('assuming') })
 })
 
 it.each([

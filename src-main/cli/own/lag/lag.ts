@@ -8,10 +8,11 @@ import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { GroupDiagnoses } from './group-diagnoses.ts'
-import { flag, typedInteger } from '../../shell/options.ts'
+import { flag, type Option, text, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import { formatLag } from '../../../shared/wording/lag-text.ts'
 import { knownRecords, type Lag } from '../../../contract/lag.ts'
+import { parseDurationMs } from '../../../shared/text/amounts.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { explainedGroupsMax, formatLagReasons, selectGroupsToExplain } from './lag-reasons.ts'
 import { UsageFailure } from '../../shell/failure.ts'
@@ -24,11 +25,20 @@ const concurrentDiagnosesMax = 8
 const similarReasonsMax = 10
 const clearScreen = '\u001b[H\u001b[2J'
 
+/** A number without a unit is in milliseconds. */
+const intervalOption = (help: string): Option<number | undefined> => ({
+  ...text('TIME', help),
+  read(values, name) {
+    const typed = text('TIME', help).read(values, name)
+    return parseDurationMs(typed ?? '', 'decimal').value ?? typedInteger('TIME', help).read(values, name)
+  },
+})
+
 const options = {
   ...historyOptions,
   'share-groups': flag('also list share groups'),
   watch: flag('keep running and show changes until Ctrl-C'),
-  every: typedInteger('MS', 'with --watch: the refresh interval (default: 2000)'),
+  every: intervalOption('with --watch: the refresh interval, such as 5s, or in milliseconds (default: 2s)'),
 }
 
 type Context = CommandContext<typeof options>
@@ -49,10 +59,13 @@ export const lag = defineCommand({
   examples: ['', '--group billing --watch', '--group billing --since 6h'],
   async run(context) {
     const { given, io } = context
-    if (given.since !== undefined) {
-      if (given.watch) throw new UsageFailure('give --since or --watch, not both')
-      if (given['share-groups']) throw new UsageFailure('give --since or --share-groups, not both')
-      return await printHistory(context, given.since)
+    if (given.since !== undefined && given.from !== undefined) throw new UsageFailure('give --since or --from, not both')
+    const since = given.since ?? given.from
+    if (since !== undefined) {
+      const name = given.since === undefined ? '--from' : '--since'
+      if (given.watch) throw new UsageFailure(`give ${name} or --watch, not both`)
+      if (given['share-groups']) throw new UsageFailure(`give ${name} or --share-groups, not both`)
+      return await printHistory(context, since)
     }
     if ((given.until ?? given['max-download']) !== undefined) throw new UsageFailure('--until and --max-download need --since')
     const cluster = await CommandCluster.find(context)

@@ -10,7 +10,7 @@ import type { CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { repeatableOption, text } from '../../shell/options.ts'
 import { isDenial } from '../../../base/missing-permission.ts'
-import { localTimeZone } from '../records/selection-options.ts'
+import { localTimeZone, printNotes } from '../records/selection-options.ts'
 import { formatHistory, listHeadlines, toJsonPoint, toJsonSummary } from './history-output.ts'
 import { type GroupHistory, type HistorySources, parseHistoryRange, readGroupHistory } from './read-history.ts'
 
@@ -20,6 +20,7 @@ const unnamedGroupsMax = 20
 export const historyOptions = {
   group: repeatableOption('GROUP', 'only this group; may be given several times'),
   since: text('TIME', 'show the lag since this time, even if nothing was watching: 6h, 14:00 or 2026-01-31 08:00'),
+  from: text('TIME', 'another name for --since'),
   until: text('TIME', 'with --since: end at this time'),
   'max-download': text('SIZE', 'with --since: read up to this much more of __consumer_offsets for each group, such as 100MB'),
 }
@@ -27,7 +28,7 @@ export const historyOptions = {
 export async function printHistory(context: CommandContext<typeof historyOptions>, since: string): Promise<void> {
   const { given, io } = context
   const timeZone = localTimeZone()
-  const range = parseHistoryRange({ since, until: given.until }, { timeZone, nowMs: Date.now() }, it => io.printError(it))
+  const range = parseHistoryRange({ since, until: given.until }, { timeZone, nowMs: Date.now() }, printNotes(io))
   const bytesMax = parseDownloadLimit(given['max-download'])
   const cluster = await CommandCluster.find(context)
   const client = await cluster.connect()

@@ -2,12 +2,10 @@
 import type { PastLag, TimeRange } from '../../../contract/views/past-lag.ts'
 import type { HistoryRequest } from '../../../monitoring/past-lag/rebuild-history.ts'
 import { fillGaps } from '../../../shared/past-lag.ts'
-import { parseDurationMs } from '../../../shared/text/amounts.ts'
-import { parseTimeAfter, type TimeParseOptions } from '../../../shared/time/parse-time.ts'
-import { parseFrom, parseUntil } from '../../../shared/time/pasted-time.ts'
+import type { ViewClock } from '../../../shared/fields/saved-view.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { parseTimeOption } from '../records/selection-options.ts'
+import { parseTimeRange } from '../records/selection-options.ts'
 
 /** Unlike in `PastLag`, the history also has the samples that the app has taken. */
 export type GroupHistory = Omit<PastLag, 'isDone'>
@@ -23,17 +21,14 @@ export interface HistorySources {
 /** `since` is a duration such as `6h`, or a time. */
 export function parseHistoryRange(
   { since, until }: { readonly since: string; readonly until?: string | undefined },
-  clock: TimeParseOptions & { readonly nowMs: number },
-  onNote?: (note: string) => void,
+  clock: ViewClock,
+  onNote: (note: string) => void,
 ): TimeRange {
-  const durationMs = /^(?:\d|P).*[a-z]$/i.test(since) ? parseDurationMs(since, 'decimal').value : undefined
-  const from = durationMs === undefined ? since : `-${Math.round(durationMs)}ms`
-  const fromMs = parseTimeOption(from, input => parseFrom(input, clock), onNote)
+  const { fromMs, untilMs } = parseTimeRange({ from: since, until }, clock, onNote)
   if (fromMs === null) throw new UsageFailure(`${since}: give a duration such as 6h, or a time such as 14:00`)
   if (fromMs >= clock.nowMs) throw new UsageFailure(`${since}: this time is not in the past`)
-  const untilMs = parseTimeOption(until, input => parseUntil(input, clock, from, parseTimeAfter), onNote) ?? clock.nowMs
-  if (untilMs <= fromMs) throw new UsageFailure(`${until}: the range ends before it begins`)
-  return { fromMs, toMs: Math.min(untilMs, clock.nowMs) }
+  if (untilMs !== null && untilMs <= fromMs) throw new UsageFailure(`${until}: the range ends before it begins`)
+  return { fromMs, toMs: Math.min(untilMs ?? clock.nowMs, clock.nowMs) }
 }
 
 export async function readGroupHistory({ app, rebuild }: HistorySources, request: HistoryRequest): Promise<GroupHistory> {

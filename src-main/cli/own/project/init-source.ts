@@ -13,10 +13,14 @@ import { openCluster } from '../../connection/open-cluster.ts'
 import { type CommandContext, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { repeatableOption, text } from '../../shell/options.ts'
+import { parseTopics } from '../records/selection-options.ts'
 import { fetchProjectSchemas } from './init-schemas.ts'
 
 export const initSourceOptions = {
-  topic: repeatableOption('NAME', 'take only this topic and its subjects; a final * matches any ending'),
+  topic: repeatableOption(
+    'NAME',
+    'take only these topics, separated by commas, and their subjects; a final * matches any ending',
+  ),
   registry: text('URL', 'the schema registry of the cluster'),
 }
 
@@ -24,13 +28,15 @@ type Note = (text: string) => void
 
 export async function readSourceCluster(context: CommandContext<typeof initSourceOptions>) {
   const { given, io } = context
+  // The positional argument of `init` is a folder.
+  const patterns = parseTopics({ given, rest: [] })
   const notes: string[] = []
   const note: Note = sentence => void notes.push(sentence)
   const { client, registry } = await openCluster(await CommandCluster.find(context), withAllTopics.topics)
-  const topics = await declareTopics(client, chooseTopics([...client.cluster().topics.values()], given.topic, note), note)
+  const topics = await declareTopics(client, chooseTopics([...client.cluster().topics.values()], patterns, note), note)
   if (registry === null) return { topics, schemas: [], notes: [...notes, 'No schemas were read. That needs --registry URL.'] }
   const subjectsOfTopics = new Set(topics.flatMap(({ name }) => [`${name}-key`, `${name}-value`]))
-  const isWanted = (subject: string) => given.topic.length === 0 || subjectsOfTopics.has(subject)
+  const isWanted = (subject: string) => patterns.length === 0 || subjectsOfTopics.has(subject)
   const schemas = await orFailure('read the schemas', () =>
     fetchProjectSchemas(registryClient(registry), isWanted, note, io.signal),
   )

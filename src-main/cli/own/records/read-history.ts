@@ -15,7 +15,7 @@ import type { CommandCluster } from '../../connection/command-cluster.ts'
 import { openCluster } from '../../connection/open-cluster.ts'
 import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { parseSelection, selectDecoding, toDecoderInput } from './selection-options.ts'
+import { localTimeZone, parseFilter, selectDecoding, toDecoderInput } from './selection-options.ts'
 
 type ExplainInput = InputOf<'records.explain'>
 
@@ -34,7 +34,7 @@ export function parseRecordChoice({ partition, offset, leaderEpoch, key, query }
   const hasPositionOption = (partition ?? offset ?? leaderEpoch) !== undefined
   if (!hasPositionOption) {
     if (key !== undefined && query === undefined) return { kind: 'key', key }
-    const { filter } = parseSelection({ key, query })
+    const filter = parseFilter({ key, query }, { timeZone: localTimeZone(), nowMs: Date.now() })
     if (filter !== null) return { kind: 'filter', filter }
   }
   throw new UsageFailure('name the record with a key or a query, or else with a partition and an offset')

@@ -21,7 +21,7 @@ async function createRequest(partitions: readonly (readonly string[])[], choice:
   onTestFinished(() => client.close())
   await client.refresh(['t'])
   const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
-  return { client, selection: { topic: 't', ...parseSelection(choice) }, decoding }
+  return { client, selection: { topic: 't', ...parseSelection(choice, { onNote: () => undefined }) }, decoding }
 }
 
 const partialNote = expect.stringContaining('partial result: the search was interrupted')

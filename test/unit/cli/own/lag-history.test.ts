@@ -21,7 +21,7 @@ it.each([
   ['14:00', '14:10', '14:00', '14:10'],
   ['2026-03-02T08:00:00Z', undefined, '08:00', '15:00'],
 ])('reads --since %s --until %s', (since, until, from, to) => {
-  expect(parseHistoryRange({ since, until }, clock)).toEqual({ fromMs: at(from), toMs: at(to) })
+  expect(parseHistoryRange({ since, until }, clock, () => undefined)).toEqual({ fromMs: at(from), toMs: at(to) })
 })
 
 it.each([
@@ -29,7 +29,7 @@ it.each([
   ['earliest', undefined, 'give a duration'],
   ['1h', '13:00', 'ends before it begins'],
 ])('rejects --since %s --until %s', (since, until, message) => {
-  expect(() => parseHistoryRange({ since, until }, clock)).toThrow(message)
+  expect(() => parseHistoryRange({ since, until }, clock, () => undefined)).toThrow(message)
 })
 
 const sample = (second: number, lag: number | null, fields: Partial<LagSample> = {}): LagSample => ({

@@ -144,7 +144,7 @@ it('stops assigning pieces while its output is not being read', async () => {
     signal,
     threads,
     sampleShare: 0.01,
-    selection: { topic: 't', ...parseSelection({ from: 'earliest' }) },
+    selection: { topic: 't', ...parseSelection({ from: 'earliest' }, { onNote: () => undefined }) },
   }
   let deliveredCount = 0
   let aheadMax = 0

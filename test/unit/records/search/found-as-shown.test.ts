@@ -70,7 +70,7 @@ async function scanned(filter: Filter, decoding: Decoding, kind: 'newest' | 'old
 
 type Choice = Parameters<typeof parseSelection>[0]
 
-const selectionOf = (choice: Choice) => ({ topic: 't', ...parseSelection(choice) })
+const selectionOf = (choice: Choice) => ({ topic: 't', ...parseSelection(choice, { onNote: () => undefined }) })
 
 async function browsed(choice: Choice, decoding: Decoding) {
   const offsets: number[] = []
@@ -98,7 +98,14 @@ async function exported(filter: Filter, decoding: Decoding): Promise<number[]> {
 
 /** Runs the operation behind the MCP tool `read_records`. */
 async function readViaMcp(choice: Choice, keeps: 'first' | 'newest'): Promise<number[]> {
-  const input = { connection: 'local', topic: 't', filter: parseSelection(choice).filter, count: 20, keeps, charactersMax: 2_000 }
+  const input = {
+    connection: 'local',
+    topic: 't',
+    filter: parseSelection(choice, { onNote: () => undefined }).filter,
+    count: 20,
+    keeps,
+    charactersMax: 2_000,
+  }
   const offsets: number[] = []
   await emitPrintedRecords(contract['records.browse'].input.parse(input), { client, decoding: automatic, signal }, item => {
     if (item.kind === 'record') offsets.push(item.record.offset)

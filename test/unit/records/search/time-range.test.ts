@@ -110,7 +110,7 @@ async function paged(
 async function browsed(choice: object): Promise<{ readonly values: readonly string[]; readonly notes: readonly string[] }> {
   const values: string[] = []
   const { notes } = await browseRecords(
-    { client, selection: { topic: 't', ...parseSelection(choice) }, decoding, signal },
+    { client, selection: { topic: 't', ...parseSelection(choice, { onNote: () => undefined }) }, decoding, signal },
     records => {
       values.push(...records.map(({ record }) => new TextDecoder().decode(record.value ?? undefined)))
       return true
