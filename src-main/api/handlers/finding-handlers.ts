@@ -113,9 +113,11 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
     'findings.all': async ({ connection }) => omitCausedByReset(connection, await getFindings(connection).all()),
     'findings.recent': async ({ connection }) => omitCausedByReset(connection, (await getFindings(connection).now()).findings),
     'findings.coverage': ({ connection }) => getFindings(connection).coverage(),
-    async 'findings.sampled'({ connection }) {
+    async 'findings.sampled'({ connection, isPassive = false }) {
+      const hasPolled = (workbench.monitors.find(connection)?.sampler.now.value.asOfMs ?? 0) > 0
+      if (isPassive && !hasPolled) return { groups: 0, durationMs: 0 }
       const { sampler } = workbench.monitors.of(connection)
-      await sampler.untilRead(firstSamplesTimeoutMs)
+      if (!isPassive) await sampler.untilRead(firstSamplesTimeoutMs)
       const { groups, failure } = sampler.now.value
       if (failure !== null) throw new FailureError(failure)
       return { groups: groups.length, durationMs: workbench.nowMs() - sampler.startedAtMs, ...describeMissingGroups(sampler) }

@@ -22,6 +22,7 @@ import { loadPastOffsets } from '../../monitoring/past-lag/commits/commit-log.ts
 import { announceReset, checkStandaloneCommits } from '../../monitoring/standalone-commits.ts'
 import { watchRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
+import { findOfflineCoordinators } from '../../sampling/groups/offline-coordinators.ts'
 import type { Workbench } from '../workbench.ts'
 import { getDiagnoses } from './finding-handlers.ts'
 import { lagHandlers } from './lag-handlers.ts'
@@ -37,15 +38,23 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
   })
   return {
     'groups.list': async ({ connection }) => await listGroupSummaries(getListSources(connection)),
-    async 'groups.states'({ connection }, { signal }) {
-      const { groups, silentBrokers } = await listGroups(clusters.client(connection), { signal })
+    async 'groups.states'({ connection, checksCoordinators }, { signal }) {
+      const client = clusters.client(connection)
+      const { groups, silentBrokers } = await listGroups(client, { signal })
+      const allTopics = null
+      const metadata = checksCoordinators === true ? await client.refresh(allTopics, { signal }) : undefined
       return {
         groups: groups.map(({ groupId, type, state, protocolType }) => ({ group: groupId, type, state, protocolType })),
         failedBrokerIds: silentBrokers.map(it => it.brokerId),
+        ...(metadata && { offlineCoordinators: [...findOfflineCoordinators(metadata)] }),
       }
     },
     'groups.watch': ({ connection }, { signal }) => watchGroups(getListSources(connection), signal),
     async 'groups.detail'(request, { signal }) {
+      if (request.skipsSampler === true) {
+        const client = clusters.client(request.connection)
+        return await fetchGroupDetail(request.group, { client, lagTracker: undefined, stalls: new Map(), nowMs, signal })
+      }
       const monitor = monitors.of(request.connection)
       const detail = await readDetail(monitor, request, { nowMs, signal })
       const latestPoll = monitor.sampler.now.value

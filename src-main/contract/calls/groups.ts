@@ -18,7 +18,18 @@ import type { InFlight } from '../views/in-flight.ts'
 import type { PastLag, WaitingRecords } from '../views/past-lag.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
 import type { StreamsTopology } from '../views/topology.ts'
-import { call, offset, onAbridgedGroup, onConnection, onGroup, partition, stream, timestampMs, topicName } from './common.ts'
+import {
+  call,
+  internalField,
+  offset,
+  onAbridgedGroup,
+  onConnection,
+  onGroup,
+  partition,
+  stream,
+  timestampMs,
+  topicName,
+} from './common.ts'
 
 /** Without times, this returns the last 15 minutes. Otherwise it returns the history on disk, reduced to 2,000 samples. */
 const lagHistoryRequest = onGroup.extend({
@@ -97,13 +108,19 @@ const applyResetRequest = onGroup.extend({
 /** A null value restores the cluster's default. */
 const changeSettingRequest = onGroup.extend({ name: z.string().min(1).max(249), value: z.string().max(65_536).nullable() })
 
+/** `checksCoordinators` also fetches the metadata, for `offlineCoordinators`. */
+const statesRequest = onConnection.extend({ checksCoordinators: z.boolean().optional() })
+
+/** `skipsSampler` only fetches the offsets: it neither starts to sample the cluster, nor marks the group as being on screen. */
+const detailRequest = onAbridgedGroup.extend({ skipsSampler: internalField(z.boolean()) })
+
 export const groupsCalls = {
   'groups.list': call<GroupList>()(onConnection, { writes: false }),
   /** Unlike `groups.list`, this lists the groups now, and without their lag. */
-  'groups.states': call<GroupStates>()(onConnection, { writes: false, internal: true, transports: ['cli', 'mcp'] }),
+  'groups.states': call<GroupStates>()(statesRequest, { writes: false, internal: true, transports: ['cli', 'mcp'] }),
   /** The first items have all groups, and later ones the changes. Groups are only diagnosed while `findings.watch` is open. */
   'groups.watch': stream<GroupListPart>()(onConnection, { writes: false }),
-  'groups.detail': call<GroupDetail>()(onAbridgedGroup, { writes: false, transports: ['ui', 'mcp'] }),
+  'groups.detail': call<GroupDetail>()(detailRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** The in-flight records of a share group. Null except on the local cluster, whose brokers report them. */
   'groups.inFlight': call<InFlight | null>()(onGroup, { writes: false }),
   /** The topology and tasks of a Kafka Streams application. */

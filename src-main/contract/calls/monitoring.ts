@@ -61,8 +61,15 @@ export const findingsCalls = {
   'findings.all': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['ui', 'cli', 'library', 'mcp'] }),
   /** How many clients and groups `findings.all` covers, and over what time. Null if the clients cannot be observed. */
   'findings.coverage': call<DiagnosisScope | null>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
-  /** Waits for the first samples of the groups. Fails if the cluster cannot be sampled. */
-  'findings.sampled': call<SampledScope>()(onConnection, { writes: false, internal: true, transports: ['cli', 'mcp'] }),
+  /**
+   * Waits for the first samples of the groups. Fails if the cluster cannot be sampled.
+   * `isPassive` neither starts sampling nor waits, and reports a duration of 0 before the first poll.
+   */
+  'findings.sampled': call<SampledScope>()(onConnection.extend({ isPassive: z.boolean().optional() }), {
+    writes: false,
+    internal: true,
+    transports: ['cli', 'mcp'],
+  }),
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */

@@ -74,6 +74,8 @@ export interface GroupStates {
   readonly groups: readonly Pick<GroupSummary, 'group' | 'type' | 'state' | 'protocolType'>[]
   /** The brokers that did not respond, and whose groups are therefore missing. */
   readonly failedBrokerIds: readonly number[]
+  /** The brokers whose groups are missing because they have no coordinator. Absent unless it was requested. */
+  readonly offlineCoordinators?: readonly (readonly [brokerId: number, stateText: string])[]
 }
 
 /** What lists show of a group's worst finding. */

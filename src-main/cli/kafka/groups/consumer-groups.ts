@@ -71,11 +71,16 @@ export async function listConsumerGroups(
   const [silentBroker] = silentBrokers
   if (silentBroker !== undefined)
     throw new CommandFailure(`broker ${silentBroker.brokerId} did not list its groups: ${silentBroker.error.detail}`)
-  return groups.filter(it => it.type === 'consumer' || extraTypes.includes(it.type) || isClassicConsumerGroup(it))
+  return groups.filter(it => isConsumerGroup(it, extraTypes))
 }
 
+type GroupKind = Readonly<Record<'type' | 'protocolType', string>>
+
+export const isConsumerGroup = (group: GroupKind, extraTypes: readonly string[]): boolean =>
+  group.type === 'consumer' || extraTypes.includes(group.type) || isClassicConsumerGroup(group)
+
 /** Older brokers report no group type. The protocol type is empty for a group that only commits offsets. */
-const isClassicConsumerGroup = ({ type, protocolType }: ListedGroup): boolean =>
+const isClassicConsumerGroup = ({ type, protocolType }: GroupKind): boolean =>
   (type === 'classic' || type === 'unknown') && ['', 'consumer'].includes(protocolType)
 
 /** The groups selected with `--group` or `--all-groups`. */

@@ -8,6 +8,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { type Lag, sumLags, toLag, unknownLag } from '../../../contract/lag.ts'
+import type { GroupDetail } from '../../../contract/views/groups.ts'
 import { type FailedGroup, type GroupOffset, lookUpOffsets, readGroupOffsets } from '../../kafka/groups/read-groups.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
@@ -24,9 +25,9 @@ export interface OffsetWithLag extends GroupOffset {
   readonly isUnknown: boolean
 }
 
-interface GroupLags {
+export interface GroupLags {
   readonly groupId: string
-  readonly type: GroupDetails['type']
+  readonly type: string
   readonly lags: readonly OffsetWithLag[]
 }
 
@@ -46,6 +47,32 @@ export async function fetchLagsOfGroups(
   return results.map(result =>
     'error' in result ? result : { groupId: result.group.groupId, type: result.group.type, lags: computeLags(result, bounds) },
   )
+}
+
+/** Computes the same lags, in the same order, from the offsets that the app has fetched. */
+export function toGroupLags({ summary: { group, type }, members, partitions }: GroupDetail): GroupLags {
+  const isShare = type === 'share'
+  const rowsByName = new Map(partitions.map(it => [toPartitionName(it), it]))
+  const assigned = members.flatMap(member =>
+    sortPartitions(member.assigned.flatMap(({ topic, partitions: ids }) => ids.map(partition => ({ topic, partition })))),
+  )
+  // A share group has a state in every partition of its topics, even before it has a start offset there.
+  const consumed = isShare
+    ? sortPartitions(partitions)
+    : [...assigned, ...sortPartitions(partitions.filter(it => it.committed !== null))]
+  const consumedNames = new Set(consumed.map(toPartitionName))
+  const offsets = [...consumedNames]
+    .flatMap(name => rowsByName.get(name) ?? [])
+    .map(({ topic, partition, committed, endOffset: end, lag: reportedLag }) => {
+      const lag = committed === null || end === null ? null : end - committed
+      const shareLag = isShare && reportedLag !== null && { shareLag: reportedLag }
+      return { topic, partition, committed, end, lag, leaderEpoch: null, member: null, ...shareLag }
+    })
+  const indexOffsets = (field: 'startOffset' | 'endOffset') =>
+    new Map([...rowsByName].flatMap(([name, { [field]: offset }]) => (offset === null ? [] : [[name, offset] as const])))
+  const unconsumedPartitions = partitions.filter(it => !consumedNames.has(toPartitionName(it)))
+  const bounds = { startOffsets: indexOffsets('startOffset'), endOffsetsOfUnconsumed: indexOffsets('endOffset') }
+  return { groupId: group, type, lags: computeLags({ offsets, unconsumedPartitions }, bounds) }
 }
 
 type GroupOffsets = { readonly group: GroupDetails; readonly offsets: readonly Offset[] } | FailedGroup

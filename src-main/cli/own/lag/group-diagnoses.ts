@@ -16,6 +16,7 @@ import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
 import { fetchCleanupPolicies } from '../../../admin/topics/cleanup-policies.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
 import type { TopicOffsets } from '../../../sampling/topics/topic-offsets.ts'
+import { fetchDetailFromApp, type GroupReader } from './group-source.ts'
 import { TimeLags } from './time-lags.ts'
 import { WatchedTotals } from './watched-totals.ts'
 
@@ -31,21 +32,20 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
 
 /** Keeps the samples that it has taken, so the diagnosis of a group gets more specific with each call. */
 export class GroupDiagnoses {
-  readonly #client: KafkaClient
+  readonly #reader: GroupReader
   readonly #runningApp: AppCalls | undefined
   /** By group: the samples that this process has taken. `progress` tracks each partition's commits, and `totals` the total lag. */
   readonly #historyByGroup = new Map<
     string,
     { readonly progress: GroupProgress; readonly totals: WatchedTotals; readonly topics: Map<string, TopicOffsets> }
   >()
-  readonly #timeLags: TimeLags
+  #timeLags: TimeLags | undefined
   /** Undefined for a topic whose policy could not be read. */
   readonly #cleanupPolicies = new Map<string, string | undefined>()
 
-  constructor(client: KafkaClient, runningApp: AppCalls | undefined) {
-    this.#client = client
+  constructor(reader: GroupReader, runningApp: AppCalls | undefined) {
+    this.#reader = reader
     this.#runningApp = runningApp
-    this.#timeLags = new TimeLags(client)
   }
 
   /**
@@ -74,15 +74,19 @@ export class GroupDiagnoses {
   }
 
   async #diagnose(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
-    const appDiagnosis = await this.#runningApp
-      ?.call('findings.group', { connection: this.#runningApp.connection, group })
-      .catch(() => null)
-    return appDiagnosis ?? (await this.#diagnoseFromOffsets(group, signal))
+    const app = this.#runningApp
+    const appDiagnosis = await app?.call('findings.group', { connection: app.connection, group }, { signal }).catch(() => null)
+    // On a remote cluster, the app may not have sampled this group yet.
+    const isUndiagnosed = appDiagnosis?.topicLags === undefined && app?.connection !== 'local'
+    return (isUndiagnosed ? undefined : appDiagnosis) ?? (await this.#diagnoseFromOffsets(group, signal))
   }
 
   async #diagnoseFromOffsets(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
+    const { client, app } = this.#reader
+    if (app !== undefined) return diagnoseGroup({ detail: await fetchDetailFromApp(app, group, signal) })
+    this.#timeLags ??= new TimeLags(client)
     const undatedDetail = await fetchGroupDetail(group, {
-      client: this.#client,
+      client,
       // Only the app has a history of the lag, and knows of earlier stalls.
       lagTracker: undefined,
       stalls: new Map(),
@@ -96,20 +100,20 @@ export class GroupDiagnoses {
     const detail = await this.#timeLags.addTo(undatedDetail, topics, signal)
     progress.add(toOffsetSample(detail))
     totals.add(detail)
-    await this.#loadCleanupPolicies(detail, signal)
+    await this.#loadCleanupPolicies(client, detail, signal)
     return diagnoseGroup({
       detail,
       // A single sample shows no progress, so none is passed on the first call.
       progress: earlierHistory?.progress,
       totals: totals.list(),
       cleanupPolicy: topic => this.#cleanupPolicies.get(topic),
-      ...(await this.#findCausesInLog(detail, progress, signal)),
+      ...(await this.#findCausesInLog(client, detail, progress, signal)),
     })
   }
 
-  async #loadCleanupPolicies(detail: GroupDetail, signal: AbortSignal): Promise<void> {
+  async #loadCleanupPolicies(client: KafkaClient, detail: GroupDetail, signal: AbortSignal): Promise<void> {
     const topics = [...new Set(listLaggingPartitions(detail).map(it => it.topic))].filter(it => !this.#cleanupPolicies.has(it))
-    const policies = await fetchCleanupPolicies(this.#client, topics, signal)
+    const policies = await fetchCleanupPolicies(client, topics, signal)
     for (const topic of topics) this.#cleanupPolicies.set(topic, policies.get(topic))
   }
 
@@ -124,8 +128,12 @@ export class GroupDiagnoses {
    * - `hasRecordsFrom` is false for a partition whose lag consists only of transaction markers, and undefined if that is unknown.
    * Failures are ignored, so that a user who lacks the permissions still gets a diagnosis.
    */
-  async #findCausesInLog(detail: GroupDetail, { commits: commitCount }: GroupProgress, cancelSignal: AbortSignal) {
-    const client = this.#client
+  async #findCausesInLog(
+    client: KafkaClient,
+    detail: GroupDetail,
+    { commits: commitCount }: GroupProgress,
+    cancelSignal: AbortSignal,
+  ) {
     const partitionsWithLag = listLaggingPartitions(detail)
     const laggingByName = new Map(partitionsWithLag.map(it => [toPartitionName(it), it]))
     const obstacles = new GroupObstacles({

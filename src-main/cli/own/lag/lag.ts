@@ -1,13 +1,13 @@
 // The `lag` command. Each refresh fetches the lag of the groups by topic, and prints it as a table. It also diagnoses the groups that are
 // lagging, and prints the reason for each to standard error. With `--watch`, this repeats until Ctrl-C.
-import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
-import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
+import type { AppCalls } from '../../connection/running-cluster.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { GroupDiagnoses } from './group-diagnoses.ts'
+import { findWatchingApp, type GroupSource, openGroupSource } from './group-source.ts'
 import { flag, type Option, text, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import { formatLag } from '../../../shared/wording/lag-text.ts'
@@ -45,7 +45,7 @@ type Context = CommandContext<typeof options>
 
 /** What the command keeps from one refresh to the next. */
 interface Session {
-  readonly client: KafkaClient
+  readonly source: GroupSource
   /** The app that is observing this cluster, which can improve the explanations. */
   readonly runningApp: AppCalls | undefined
   readonly diagnoses: GroupDiagnoses
@@ -69,13 +69,17 @@ export const lag = defineCommand({
     }
     if ((given.until ?? given['max-download']) !== undefined) throw new UsageFailure('--until and --max-download need --since')
     const cluster = await CommandCluster.find(context)
-    const client = await cluster.connect()
-    // JSON output has no explanations, so it does not need the app.
+    const source = await openGroupSource(cluster)
+    // JSON output has no explanations, so it does not need an observer.
     const observer = given.json ? undefined : (await cluster.resolve()).observer
-    const runningApp = observer && connectToApp(observer)
-    const session: Session = { client, runningApp, diagnoses: new GroupDiagnoses(client, runningApp), previousLags: new Map() }
+    const runningApp = source.app ?? (await findWatchingApp(observer, io.signal))
+    const session: Session = { source, runningApp, diagnoses: new GroupDiagnoses(source, runningApp), previousLags: new Map() }
     do {
-      const printedRows = await refresh(context, session)
+      const printedRows = await refresh(context, session).catch((error: unknown) => {
+        // Ctrl-C cancels the calls to the app, and is the normal end of `--watch`.
+        if (given.watch && io.signal.aborted) return []
+        throw error
+      })
       for (const it of printedRows) session.previousLags.set(toRowKey(it), it.lag)
       if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
     } while (given.watch && !io.signal.aborted)
@@ -87,11 +91,11 @@ const toRowKey = ({ group, topic }: GroupTopicLag): string => `${group} ${topic}
 /** Fetches and prints the lags once, and returns the rows that it has printed. */
 async function refresh(
   { given, io }: Context,
-  { client, runningApp, diagnoses, previousLags }: Session,
+  { source, runningApp, diagnoses, previousLags }: Session,
 ): Promise<readonly GroupTopicLag[]> {
   const fetchedAtMs = Date.now()
   const isFirstRefresh = previousLags.size === 0
-  const fetchedRows = await fetchGroupTopicLags(client, given.group, io, {
+  const fetchedRows = await fetchGroupTopicLags(source, given.group, io, {
     reportsDeniedGroups: isFirstRefresh,
     listsShareGroups: given['share-groups'],
   })

@@ -1,16 +1,13 @@
 // `lag --since`.
 import { FailureError } from '../../../contract/failure.ts'
-import { rebuildHistory } from '../../../monitoring/past-lag/rebuild-history.ts'
 import { parseSizeBytes } from '../../../shared/text/amounts.ts'
 import { formatBytes, formatCount } from '../../../shared/text/numbers.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
-import { connectToApp } from '../../connection/running-cluster.ts'
-import { listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { repeatableOption, text } from '../../shell/options.ts'
-import { isDenial } from '../../../base/missing-permission.ts'
 import { localTimeZone, printNotes } from '../records/selection-options.ts'
+import { findWatchingApp, isGroupDenial, openGroupSource } from './group-source.ts'
 import { formatHistory, listHeadlines, toJsonPoint, toJsonSummary } from './history-output.ts'
 import { type GroupHistory, type HistorySources, parseHistoryRange, readGroupHistory } from './read-history.ts'
 
@@ -31,26 +28,25 @@ export async function printHistory(context: CommandContext<typeof historyOptions
   const range = parseHistoryRange({ since, until: given.until }, { timeZone, nowMs: Date.now() }, printNotes(io))
   const bytesMax = parseDownloadLimit(given['max-download'])
   const cluster = await CommandCluster.find(context)
-  const client = await cluster.connect()
+  const source = await openGroupSource(cluster)
   const listsAll = given.group.length === 0
-  const groups = listsAll ? (await listConsumerGroups(client, ['streams'])).map(it => it.groupId).sort() : given.group
+  const groups = listsAll ? (await source.listGroups(['streams'])).ids.toSorted() : given.group
   if (listsAll && groups.length > unnamedGroupsMax)
     throw new UsageFailure(`the cluster has ${formatCount(groups.length)} groups: choose some with --group`)
   if (groups.length === 0) io.printError('No consumer groups were found.')
-  const { observer } = await cluster.resolve()
-  const runningApp = observer && connectToApp(observer)
   const { signal } = io
+  const runningApp = await findWatchingApp((await cluster.resolve()).observer, signal)
   const sources: HistorySources = {
     app: runningApp && {
       call: (name, input) => runningApp.call(name, { ...input, connection: runningApp.connection } as never, { signal }),
     },
-    rebuild: request => rebuildHistory(client, request, signal),
+    rebuild: request => source.rebuildHistory(request),
   }
   const histories: GroupHistory[] = []
   for (const group of groups) {
     const past = await readGroupHistory(sources, { ...range, group, bytesMax }).catch((error: unknown) => {
       if (error instanceof FailureError && error.failure.code === 'NOT_FOUND') throw new CommandFailure(error.message)
-      if (!listsAll || !isDenial(error)) throw error
+      if (!listsAll || !isGroupDenial(error)) throw error
       io.printError(`not shown, because this user may not describe it: ${group}`)
     })
     signal.throwIfAborted()

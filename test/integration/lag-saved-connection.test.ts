@@ -1,0 +1,140 @@
+// `lag` and `init` on a saved connection, while the app is running.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Kafka, logLevel } from 'kafkajs'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import type { CommandIo } from '../../src-main/cli/shell/io.ts'
+import { readRunningApp } from '../../src-main/cli/connection/find-running-apps.ts'
+import { clusterRunningIn } from '../../src-main/cli/connection/running-cluster.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+
+let broker: ProxiedBroker
+let app: ServeProcess
+let kafka: Kafka
+let version: string
+let loginFile: string
+let needsPassword = false
+const connectionIds = new Map<string, string>()
+
+const run = (args: readonly string[], io: Partial<CommandIo> = {}) =>
+  runCli(args, '', { version, dataDirectory: app.dataFolder, ...io })
+const runInApp = (...args: string[]) => run([...args, '-c', 'staging'])
+const runInOwnProcess = (...args: string[]) => run([...args, '-b', broker.bootstrap, '--command-config', loginFile])
+
+beforeAll(async () => {
+  ;[broker, app] = await Promise.all([
+    startProxiedBroker({ requiresPassword: id => needsPassword && id !== 'setup' }),
+    startServe(),
+  ])
+  version = (await readRunningApp(app.dataFolder)).version ?? ''
+  kafka = new Kafka({ clientId: 'setup', brokers: [broker.bootstrap], logLevel: logLevel.NOTHING })
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  const configEntries = [{ name: 'retention.ms', value: '86400000' }]
+  await admin.createTopics({ topics: ['audit', 'orders', 'payments'].map(topic => ({ topic, numPartitions: 3, configEntries })) })
+  await producer.connect()
+  const messages = Array.from({ length: 20 }, (_, index) => ({ partition: index % 2, value: 'v' }))
+  for (const topic of ['audit', 'orders']) await producer.send({ topic, messages })
+  const commit = (groupId: string, topic: string, ...offsets: number[]) =>
+    admin.setOffsets({ groupId, topic, partitions: offsets.map((offset, partition) => ({ partition, offset: String(offset) })) })
+  await commit('billing', 'orders', 2, 7)
+  await commit('billing', 'audit', 1)
+  await commit('past-end', 'orders', 500, 10)
+  await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '4' }] })
+  const share = ['-b', broker.bootstrap, '--group', 'mailers']
+  await run([
+    'configs',
+    '-b',
+    broker.bootstrap,
+    '--alter',
+    '--entity-type',
+    'groups',
+    '--entity-name',
+    'mailers',
+    '--add-config',
+    'share.auto.offset.reset=earliest',
+  ])
+  expect(await run(['console-share-consumer', ...share, '--topic', 'audit', '--max-messages', '3'])).toMatchObject({ status: 0 })
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+  const workbench = await connectWorkbench(app.workbench)
+  const login = { security: { protocol: 'sasl-plaintext', mechanism: 'PLAIN', username: 'app' }, secrets: { password: 'secret' } }
+  for (const profile of [{ name: 'staging', ...login }, { name: 'open' }]) {
+    const added = await workbench.call('connections.add', { ...profile, bootstrap: [broker.bootstrap], readOnly: true })
+    connectionIds.set(profile.name, (added as { id: string }).id)
+  }
+  workbench.close()
+  loginFile = join(app.dataFolder, 'login.properties')
+  const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="app" password="secret";'
+  writeFileSync(loginFile, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${jaas}\n`)
+  needsPassword = true
+})
+afterAll(async () => {
+  await Promise.all([app?.stop(), broker?.close()])
+  removeDataFolder(app.dataFolder)
+})
+
+it.each([
+  ['lag --json', '"removed":2'],
+  ['lag --json --share-groups', '"groupType":"share"'],
+  ['lag --json --group past-end --group mailers', '"unknownPartitions":1'],
+  ['lag', 'billing'],
+  ['lag --share-groups', 'mailers'],
+])('prints the same for %s through the app', async (command, expected) => {
+  const [inApp, inOwnProcess] = [await runInApp(...command.split(' ')), await runInOwnProcess(...command.split(' '))]
+  expect(inApp).toMatchObject({ status: 0, stdout: inOwnProcess.stdout })
+  expect(inApp.stdout).toContain(expected)
+})
+
+it.each(['lag --group nobody', 'lag --group nobody --since 1h'])('ends alike for %s', async command => {
+  const { status, stdout } = await runInOwnProcess(...command.split(' '))
+  expect(await runInApp(...command.split(' '))).toMatchObject({ status, stdout })
+})
+
+it('reads the past lag through the app', async () => {
+  const { status, stdout } = await runInApp('lag', '--from', '1h', '--json')
+  expect(status).toBe(0)
+  expect(JSON.parse(stdout)).toMatchObject([{ group: 'billing' }, { group: 'past-end' }])
+})
+
+it('watches through the app, with fresh rows in the order of the members', async () => {
+  const consumer = kafka.consumer({ groupId: 'active', maxWaitTimeInMs: 100 })
+  onTestFinished(() => consumer.disconnect())
+  await kafka.admin().setOffsets({ groupId: 'active', topic: 'audit', partitions: [{ partition: 0, offset: '1' }] })
+  await consumer.subscribe({ topic: 'payments' })
+  await consumer.run({ autoCommit: false, eachMessage: async () => undefined })
+  const interrupt = new AbortController()
+  const refreshes: unknown[] = []
+  const args = ['lag', '--json', '--group', 'active']
+  const expected: unknown[] = []
+  async function write(text: unknown) {
+    refreshes.push(JSON.parse(String(text)).lag)
+    expected.push(JSON.parse((await runInOwnProcess(...args)).stdout))
+    if (refreshes.length === 2) return interrupt.abort()
+    const producer = kafka.producer()
+    await producer.connect()
+    await producer.send({ topic: 'audit', messages: [{ partition: 0, value: 'v' }] })
+    await producer.disconnect()
+  }
+  const { status } = await run([...args, '-c', 'staging', '--watch', '--every', '1ms'], { write, signal: interrupt.signal })
+  expect({ status, refreshes }).toEqual({ status: 0, refreshes: expected })
+  expect(refreshes).toMatchObject([9, 10].map(lag => [{ topic: 'payments' }, { topic: 'audit', lag }]))
+})
+
+it('takes explanations only from an app that is already sampling the cluster', async () => {
+  needsPassword = false
+  onTestFinished(() => void (needsPassword = true))
+  const calls = clusterRunningIn(app.dataFolder, '')
+  const connection = connectionIds.get('open') ?? ''
+  const args = ['lag', '-c', 'open', '--group', 'billing']
+  const before = await run(args)
+  expect(before).toMatchObject({ status: 0, stderr: expect.stringContaining('billing: ') })
+  expect(await run([...args, '--since', '1h'])).toMatchObject({ status: 0 })
+  expect(await calls.call('findings.sampled', { connection, isPassive: true })).toEqual({ groups: 0, durationMs: 0 })
+  await calls.call('findings.sampled', { connection })
+  const after = await run(args)
+  const diagnosis = await calls.call('findings.group', { connection, group: 'billing' })
+  expect(after.stdout).toBe(before.stdout)
+  expect(after.stderr).toContain(`billing: ${diagnosis?.verdict.main}`)
+})
