@@ -153,13 +153,13 @@ export const registryCalls = {
   /** The subjects of the connection's schema registry, sorted; null if it has none. */
   'registry.subjects': call<readonly string[] | null>()(onConnection, { writes: false }),
   /** All subjects by name. Null if the connection has no registry. */
-  'registry.list': call<SubjectList | null>()(listSubjects, { writes: false, transports: ['ui', 'mcp'] }),
+  'registry.list': call<SubjectList | null>()(listSubjects, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** The details that the list of subjects lacks, for the subjects that are on screen. */
   'registry.facts': call<readonly SubjectResult[]>()(subjectInfo, { writes: false }),
   /** The full names of the messages that the newest schema of a subject defines. Empty for schemas other than Protobuf. */
   'registry.messages': call<readonly string[]>()(onSubject, { writes: false }),
-  'registry.subject': call<SubjectDetail>()(onSubject, { writes: false }),
-  'registry.version': call<SchemaVersion>()(onVersion, { writes: false }),
+  'registry.subject': call<SubjectDetail>()(onSubject, { writes: false, transports: ['ui', 'cli'] }),
+  'registry.version': call<SchemaVersion>()(onVersion, { writes: false, transports: ['ui', 'cli'] }),
   /** The newest version as the registry sends it, with any metadata and rules. Null if the connection has no registry. */
   'registry.latest': call<Readonly<Record<string, unknown>> | null>()(onSubject, {
     writes: false,

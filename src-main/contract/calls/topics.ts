@@ -115,7 +115,11 @@ const electLeaders = z.object({
 export const topicsCalls = {
   'topics.list': call<TopicList>()(listTopics, { writes: false }),
   /** Unlike `topics.list`, this requests the metadata of all topics now, however large the cluster is. */
-  'topics.metadata': call<readonly TopicReplication[]>()(onConnection, { writes: false, internal: true, transports: ['mcp'] }),
+  'topics.metadata': call<readonly TopicReplication[]>()(onConnection, {
+    writes: false,
+    internal: true,
+    transports: ['cli', 'mcp'],
+  }),
   /** The names of all topics, including internal ones. */
   'topics.names': call<readonly string[]>()(onConnection, { writes: false, transports: ['cli'] }),
   /**
@@ -141,7 +145,7 @@ export const topicsCalls = {
   'topics.delete': call<readonly NamedOutcome[]>()(deleteTopics, { writes: true }),
   'topics.addPartitions': call<null>()(addPartitions, { writes: true }),
   'topics.empty': call<null>()(emptyTopic, { writes: true }),
-  'topics.config': call<readonly ConfigEntryView[]>()(onTopic, { writes: false, transports: ['ui', 'mcp'] }),
+  'topics.config': call<readonly ConfigEntryView[]>()(onTopic, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   'topics.alterConfig': call<null>()(alterTopicConfig, { writes: true }),
   'topics.configDefinitions': call<readonly ConfigDefinition[]>()(onConnection, { writes: false }),
   /** The result for each partition: whether its preferred replica is now the leader. */

@@ -95,14 +95,14 @@ export const fetchDetailFromApp = (app: AppCalls, group: string, signal: AbortSi
 export const isGroupDenial = (error: unknown): boolean =>
   isDenial(error) || (error instanceof FailureError && error.failure.kafkaError?.endsWith('_AUTHORIZATION_FAILED') === true)
 
-/**
- * Returns the observer if it knows more than the command can find out. An app that is not sampling a remote cluster would only begin to,
- * which takes longer, and tells less at first.
- */
+/** The app's first polls do not yet show how old a backlog is, which the command can find out at once. */
+export const samplerWarmUpMs = 10_000
+
+/** Returns the observer if it knows more than the command can find out. On a remote cluster, that takes some sampling. */
 export async function findWatchingApp(observer: AppConnection | undefined, signal: AbortSignal): Promise<AppCalls | undefined> {
   const app = observer && connectToApp(observer)
   if (app === undefined || app.connection === 'local') return app
   const request = { connection: app.connection, isPassive: true }
   const sampled = await app.call('findings.sampled', request, { signal }).catch(() => undefined)
-  return (sampled?.durationMs ?? 0) > 0 ? app : undefined
+  return (sampled?.durationMs ?? 0) >= samplerWarmUpMs ? app : undefined
 }

@@ -3,19 +3,14 @@ import { prepareContents } from '../../../app/contents/prepare-contents.ts'
 import { messageOf } from '../../../base/process/process-end.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { HttpError } from '../../../connections/http/http-error.ts'
-import type { RegistryClient } from '../../../connections/registry/client.ts'
-import {
-  fetchAllVersions,
-  fetchOwnConfig,
-  registryConcurrencyMax,
-  schemaVersion,
-  subjectList,
-} from '../../../connections/registry/subjects.ts'
+import { registryConcurrencyMax } from '../../../connections/registry/subjects.ts'
+import { FailureError } from '../../../contract/failure.ts'
 import type { SchemaVersion } from '../../../contract/views/registry.ts'
 import { prettyPrintJson } from '../../../formats/decoders/json.ts'
 import type { DeclaredSchema } from '../../../settings/project/cluster-description.ts'
 import { entriesMax } from '../../../settings/saved-format.ts'
 import { CommandFailure } from '../../shell/failure.ts'
+import type { SchemaReader } from './init-reader.ts'
 
 type Version = Pick<SchemaVersion, 'subject' | 'version'>
 type Note = (text: string) => void
@@ -23,17 +18,16 @@ type Note = (text: string) => void
 const formatVersion = ({ subject, version }: Version): string => `version ${version} of ${subject}`
 const isSame = (a: Version, b: Version): boolean => a.subject === b.subject && a.version === b.version
 
-/** Throws HttpError if the registry is unavailable. */
+/** Throws HttpError or FailureError if the registry is unavailable. */
 export async function fetchProjectSchemas(
-  client: RegistryClient,
+  reader: SchemaReader,
   isWanted: (subject: string) => boolean,
   note: Note,
-  signal: AbortSignal,
 ): Promise<DeclaredSchema[]> {
-  const { subjects, level: registryLevel, missing } = await subjectList(client, { withDeleted: false, signal })
+  const { subjects, level: registryLevel, missing } = await reader.listSubjects()
   for (const part of missing) note(`Could not read all of the registry's ${part}.`)
   const wanted = subjects.map(it => it.subject).filter(isWanted)
-  const ordered = orderSchemaVersions(await fetchWithReferences(client, wanted, note, signal), note)
+  const ordered = orderSchemaVersions(await fetchWithReferences(reader, wanted, note), note)
   const versions = await dropUnsupported(ordered, note)
   const names = [...new Set(versions.map(it => it.subject))]
   const levels = await mapConcurrently(names, registryConcurrencyMax, async subject => {
@@ -41,8 +35,8 @@ export async function fetchProjectSchemas(
       note(`${subject} gets the compatibility NONE, because several of its versions are in use, and they may be incompatible.`)
       return 'NONE'
     }
-    const config = await fetchOwnConfig(client, subject, signal).catch(leaveOut(`the compatibility of ${subject}`, note))
-    return config?.level ?? (registryLevel === 'BACKWARD' ? null : registryLevel)
+    const ownLevel = await reader.fetchOwnLevel(subject).catch(leaveOut(`the compatibility of ${subject}`, note))
+    return ownLevel ?? (registryLevel === 'BACKWARD' ? null : registryLevel)
   })
   return versions.map(it => declareSchema(it, levels[names.indexOf(it.subject)] ?? undefined))
 }
@@ -51,8 +45,12 @@ export async function fetchProjectSchemas(
 const leaveOut =
   (what: string, note: Note) =>
   (error: unknown): null => {
-    if (!(error instanceof HttpError) || error.kind === 'outage') throw error
-    note(`Left out ${what}: ${error.message}.`)
+    const isRejection =
+      error instanceof FailureError
+        ? ['NOT_FOUND', 'REFUSED'].includes(error.failure.code)
+        : error instanceof HttpError && error.kind !== 'outage'
+    if (!isRejection) throw error
+    note(`Left out ${what}: ${messageOf(error)}.`)
     return null
   }
 
@@ -61,10 +59,10 @@ function assertFits(count: number): void {
     throw new CommandFailure(`A project can have ${entriesMax} schemas, but there are more. Choose some with --topic.`)
 }
 
-async function fetchWithReferences(client: RegistryClient, subjects: readonly string[], note: Note, signal: AbortSignal) {
+async function fetchWithReferences(reader: SchemaReader, subjects: readonly string[], note: Note) {
   assertFits(subjects.length)
   const latest = await mapConcurrently(subjects, registryConcurrencyMax, async subject => {
-    const versions = await fetchAllVersions(client, subject, signal).catch(leaveOut(subject, note))
+    const versions = await reader.listVersions(subject).catch(leaveOut(subject, note))
     const version = versions?.findLast(it => !it.isDeleted)?.version
     return version === undefined ? [] : [{ subject, version }]
   })
@@ -72,7 +70,7 @@ async function fetchWithReferences(client: RegistryClient, subjects: readonly st
   const fetched: (SchemaVersion | null)[] = []
   while (fetched.length < requested.length) {
     const batch = await mapConcurrently(requested.slice(fetched.length), registryConcurrencyMax, it =>
-      schemaVersion(client, it, signal).catch(leaveOut(formatVersion(it), note)),
+      reader.fetchVersion(it).catch(leaveOut(formatVersion(it), note)),
     )
     fetched.push(...batch)
     for (const reference of batch.flatMap(it => it?.references ?? []))

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { CommandIo } from '../../src-main/cli/shell/io.ts'
 import { readRunningApp } from '../../src-main/cli/connection/find-running-apps.ts'
 import { clusterRunningIn } from '../../src-main/cli/connection/running-cluster.ts'
+import { samplerWarmUpMs } from '../../src-main/cli/own/lag/group-source.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
 import { connectWorkbench } from '../helpers/app/workbench-call.ts'
@@ -15,6 +16,7 @@ let broker: ProxiedBroker
 let app: ServeProcess
 let kafka: Kafka
 let version: string
+let registryUrl: string
 let loginFile: string
 let needsPassword = false
 const connectionIds = new Map<string, string>()
@@ -26,13 +28,19 @@ const runInOwnProcess = (...args: string[]) => run([...args, '-b', broker.bootst
 
 beforeAll(async () => {
   ;[broker, app] = await Promise.all([
-    startProxiedBroker({ requiresPassword: id => needsPassword && id !== 'setup' }),
-    startServe(),
+    startProxiedBroker({
+      properties: { 'group.initial.rebalance.delay.ms': '0', 'share.coordinator.state.topic.num.partitions': '1' },
+      requiresPassword: id => needsPassword && id !== 'setup',
+    }),
+    startServe({ args: ['--brokers', '1', '--registry-port', '0'] }),
   ])
-  version = (await readRunningApp(app.dataFolder)).version ?? ''
+  ;({ version = '', registryUrl } = (await readRunningApp(app.dataFolder)) as { version?: string; registryUrl: string })
   kafka = new Kafka({ clientId: 'setup', brokers: [broker.bootstrap], logLevel: logLevel.NOTHING })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
-  const configEntries = [{ name: 'retention.ms', value: '86400000' }]
+  const configEntries = [
+    { name: 'retention.ms', value: '86400000' },
+    { name: 'max.message.bytes', value: '500000' },
+  ]
   await admin.createTopics({ topics: ['audit', 'orders', 'payments'].map(topic => ({ topic, numPartitions: 3, configEntries })) })
   await producer.connect()
   const messages = Array.from({ length: 20 }, (_, index) => ({ partition: index % 2, value: 'v' }))
@@ -60,10 +68,18 @@ beforeAll(async () => {
   await Promise.all([admin.disconnect(), producer.disconnect()])
   const workbench = await connectWorkbench(app.workbench)
   const login = { security: { protocol: 'sasl-plaintext', mechanism: 'PLAIN', username: 'app' }, secrets: { password: 'secret' } }
-  for (const profile of [{ name: 'staging', ...login }, { name: 'open' }]) {
+  for (const profile of [{ name: 'staging', ...login, registry: { url: registryUrl } }, { name: 'open' }]) {
     const added = await workbench.call('connections.add', { ...profile, bootstrap: [broker.bootstrap], readOnly: true })
     connectionIds.set(profile.name, (added as { id: string }).id)
   }
+  const subject = { connection: 'local', subject: 'orders-value' }
+  const headers = { 'content-type': 'application/json' }
+  await fetch(`${registryUrl}/subjects/orders-value/versions`, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify({ schema: '"string"' }),
+  })
+  await workbench.call('registry.setLevel', { ...subject, level: 'FULL' })
   workbench.close()
   loginFile = join(app.dataFolder, 'login.properties')
   const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="app" password="secret";'
@@ -92,6 +108,14 @@ it.each(['lag --group nobody', 'lag --group nobody --since 1h'])('ends alike for
   expect(await runInApp(...command.split(' '))).toMatchObject({ status, stdout })
 })
 
+it('writes the same project through the app', async () => {
+  const args = ['init', join(app.dataFolder, 'project'), '--dry-run', '--topic', 'orders,audit']
+  const inApp = await runInApp(...args)
+  expect(inApp).toEqual(await runInOwnProcess(...args, '--registry', registryUrl))
+  expect(inApp.stdout).toMatch(/audit[^]*retention\.ms[^]*orders-value[^]*FULL/)
+  expect(inApp.stdout).not.toContain('payments')
+})
+
 it('reads the past lag through the app', async () => {
   const { status, stdout } = await runInApp('lag', '--from', '1h', '--json')
   expect(status).toBe(0)
@@ -101,7 +125,9 @@ it('reads the past lag through the app', async () => {
 it('watches through the app, with fresh rows in the order of the members', async () => {
   const consumer = kafka.consumer({ groupId: 'active', maxWaitTimeInMs: 100 })
   onTestFinished(() => consumer.disconnect())
-  await kafka.admin().setOffsets({ groupId: 'active', topic: 'audit', partitions: [{ partition: 0, offset: '1' }] })
+  const admin = kafka.admin()
+  onTestFinished(() => admin.disconnect())
+  await admin.setOffsets({ groupId: 'active', topic: 'audit', partitions: [{ partition: 0, offset: '1' }] })
   await consumer.subscribe({ topic: 'payments' })
   await consumer.run({ autoCommit: false, eachMessage: async () => undefined })
   const interrupt = new AbortController()
@@ -129,11 +155,15 @@ it('takes explanations only from an app that is already sampling the cluster', a
   const connection = connectionIds.get('open') ?? ''
   const args = ['lag', '-c', 'open', '--group', 'billing']
   const before = await run(args)
-  expect(before).toMatchObject({ status: 0, stderr: expect.stringContaining('billing: ') })
+  expect(before).toMatchObject({ status: 0, stderr: expect.stringContaining('the oldest for') })
   expect(await run([...args, '--since', '1h'])).toMatchObject({ status: 0 })
   expect(await calls.call('findings.sampled', { connection, isPassive: true })).toEqual({ groups: 0, durationMs: 0 })
   await calls.call('findings.sampled', { connection })
+  expect((await run(args)).stderr).toContain('the oldest for')
+  const readSampledMs = async () => (await calls.call('findings.sampled', { connection })).durationMs
+  await expect.poll(readSampledMs, { timeout: 3 * samplerWarmUpMs }).toBeGreaterThan(samplerWarmUpMs)
   const after = await run(args)
+  expect(after.stderr).toContain('the oldest for')
   const diagnosis = await calls.call('findings.group', { connection, group: 'billing' })
   expect(after.stdout).toBe(before.stdout)
   expect(after.stderr).toContain(`billing: ${diagnosis?.verdict.main}`)
