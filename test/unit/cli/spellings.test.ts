@@ -1,5 +1,5 @@
 // Every command and MCP tool must understand a time, a range and a list of topics in the same way.
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import type { ClusterApi } from '../../../src-main/cli/connection/command-workbench.ts'
 import { readingTools } from '../../../src-main/cli/mcp/mcp-reading.ts'
 import { writingTools } from '../../../src-main/cli/mcp/mcp-writing.ts'
@@ -11,33 +11,24 @@ import { parseSliceRequest, sliceOptions } from '../../../src-main/cli/own/slice
 import { type Options, parseArguments } from '../../../src-main/cli/shell/options.ts'
 import { runCli } from '../../helpers/app/run-cli.ts'
 
-const toMs = (localTime: string) => new Date(localTime).getTime()
-const nowMs = toMs('2027-01-01T12:00')
-beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: nowMs }))
-afterAll(() => void vi.useRealTimers())
-
 type OnNote = (note: string) => void
 
 const createContext = (options: Options, args: readonly string[], onNote: OnNote = () => undefined) =>
   ({ ...parseArguments(args, options), io: { printError: (line: string) => onNote(line.replace(/^Note: /, '')) } }) as never
 
-const coverage = { gaps: [] }
-const history = { group: 'g', samples: [] }
-const lists = {
-  notes: [],
-  formatHints: [],
-  records: [],
-  rows: [],
-  stalls: [],
-  possibleStalls: [],
-  skips: [],
-  activity: [],
-  failedBrokerIds: [1],
-}
+const lists = 'notes formatHints records rows stalls possibleStalls skips activity events omissions'.split(' ')
 /** One response that satisfies every call. */
 const response = {
-  ...lists,
-  ...{ kind: 'done', blocked: null, message: null, undo: {}, events: [], omissions: [], fromMs: 0, toMs: 1, coverage, history },
+  ...Object.fromEntries(lists.map(name => [name, []])),
+  kind: 'done',
+  blocked: null,
+  message: null,
+  undo: {},
+  fromMs: 0,
+  toMs: 1,
+  failedBrokerIds: [1],
+  coverage: { gaps: [] },
+  history: { group: 'g', samples: [] },
   explanation: { terms: [], hints: [] },
 }
 
@@ -61,29 +52,46 @@ const toRangeArgs = (from: string, until: string) => ['t', '--from', from, '--un
 const rangeParsers: Record<string, RangeParser> = {
   'browse, stats and compare': (from, until, onNote) => parseSelection({ from, until }, { onNote }),
   copy: (from, until, onNote) =>
-    parseCopyRequest(createContext(copyCommandOptions, [...toRangeArgs(from, until), '--to-topic', 'u'], onNote), nowMs),
+    parseCopyRequest(createContext(copyCommandOptions, [...toRangeArgs(from, until), '--to-topic', 'u'], onNote), Date.now()),
   slice: (from, until, onNote) => parseSliceRequest(createContext(sliceOptions, toRangeArgs(from, until), onNote)),
-  lag: (since, until, onNote) => parseHistoryRange({ since, until }, { nowMs, timeZone: localTimeZone() }, onNote),
+  lag: (since, until, onNote) => parseHistoryRange({ since, until }, { nowMs: Date.now(), timeZone: localTimeZone() }, onNote),
   read_records: (from, until, onNote) => runTool('read_records', { from, until }, onNote),
   field_stats: (from, until, onNote) => runTool('field_stats', { from, until }, onNote),
   compare_topics: (from, until, onNote) => runTool('compare_topics', { from, until }, onNote),
   group_lag_history: (since, until, onNote) => runTool('group_lag_history', { since, until }, onNote),
 }
 
+type ExpectedTime = (nowMs: number) => number
+const minutesAgo =
+  (minutes: number): ExpectedTime =>
+  nowMs =>
+    nowMs - minutes * 60_000
+const at =
+  (localTime: string): ExpectedTime =>
+  () =>
+    new Date(localTime).getTime()
+
+const pastDate = new Date(Date.now() - 30 * 86_400_000)
+const pastDay = pastDate.toLocaleDateString('en-US', { month: 'short', day: 'numeric' })
+const pastYear = pastDate.getFullYear()
+const yearNote = `${pastDay} 09:00:00: assuming the year ${pastYear}`
+
 it.each([
-  ['6h', '-1h', '2027-01-01T06:00', '2027-01-01T11:00', []],
-  ['1h30m', 'now', '2027-01-01T10:30', '2027-01-01T12:00', []],
-  ['PT2H', '11:00', '2027-01-01T10:00', '2027-01-01T11:00', []],
-  ['-15m', '5 minutes ago', '2027-01-01T11:45', '2027-01-01T11:55', []],
-  ['9:00 am', '10:00', '2027-01-01T09:00', '2027-01-01T10:00', []],
-  ['yesterday 23:00', '01:00', '2026-12-31T23:00', '2027-01-01T01:00', []],
-  ['2026-12-30', '2026-12-31', '2026-12-30T00:00', '2026-12-31T00:00', []],
-  ['Dec 31 09:00:00', '10:00', '2026-12-31T09:00', '2026-12-31T10:00', ['Dec 31 09:00:00: assuming the year 2026']],
+  ['6h', '-1h', minutesAgo(360), minutesAgo(60), []],
+  ['1h30m', 'now', minutesAgo(90), minutesAgo(0), []],
+  ['PT2H', '5 minutes ago', minutesAgo(120), minutesAgo(5), []],
+  ['-15m', 'now-1m', minutesAgo(15), minutesAgo(1), []],
+  ['2024-01-30 11:00 pm', '01:00', at('2024-01-30T23:00'), at('2024-01-31T01:00'), []],
+  ['2024-01-30', '31.01.2024', at('2024-01-30T00:00'), at('2024-01-31T00:00'), []],
+  [`${pastDay} 09:00:00`, '10:00', at(`${pastDay} ${pastYear} 09:00`), at(`${pastDay} ${pastYear} 10:00`), [yearNote]],
 ])('reads the range from %s until %s alike everywhere', async (from, until, start, end, expectedNotes) => {
-  const selection = { start: { kind: 'time', timestampMs: toMs(start) }, untilMs: toMs(end) }
+  const beganMs = Date.now()
+  // Each parser reads the clock itself, at some point since the test began.
+  const matchTime = (time: ExpectedTime) => expect.toSatisfy((ms: number) => ms >= time(beganMs) && ms <= time(Date.now()))
+  const selection = { start: { kind: 'time', timestampMs: matchTime(start) }, untilMs: matchTime(end) }
   for (const [name, parse] of Object.entries(rangeParsers)) {
     const notes: string[] = []
-    const expected = name.includes('lag') ? { fromMs: toMs(start), toMs: toMs(end) } : selection
+    const expected = name.includes('lag') ? { fromMs: matchTime(start), toMs: matchTime(end) } : selection
     expect(await parse(from, until, note => notes.push(note)), name).toMatchObject(expected)
     expect(notes, name).toEqual(expectedNotes)
   }
@@ -97,7 +105,7 @@ it.each([[['a,b']], [['a, b']], [['a', 'b']]])('reads the topics %j alike everyw
   for (const args of [topics, topics.flatMap(it => ['--topic', it])]) {
     expect(parseTopicOrSet(createContext(topicSetOptions, args))).toEqual({ kind: 'names', names })
     expect(parseSliceRequest(createContext(sliceOptions, args)).topics).toEqual(names)
-    expect(() => parseCopyRequest(createContext(copyCommandOptions, args), nowMs)).toThrow('name one topic')
+    expect(() => parseCopyRequest(createContext(copyCommandOptions, args), Date.now())).toThrow('name one topic')
   }
   const topic = topics.join(',')
   for (const given of [{ topic }, { topic: undefined, topics }])
