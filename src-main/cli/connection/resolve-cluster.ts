@@ -47,7 +47,7 @@ export interface AppConnection {
   readonly connection: string
 }
 
-export type RegistrySource = { readonly from: 'option' | 'host'; readonly url: string } | { readonly from: 'saved' } | null
+type RegistrySource = { readonly from: 'option' | 'host'; readonly url: string } | { readonly from: 'saved' } | null
 
 /** Why no app lends its secrets for a saved connection. */
 export type SecretsProblem = 'app-closed' | 'other-version' | 'own-settings' | 'not-stored'

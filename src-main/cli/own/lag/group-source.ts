@@ -12,6 +12,7 @@ import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts
 import { isConsumerGroup, listConsumerGroups } from '../../kafka/groups/consumer-groups.ts'
 import { describeGroupsInBatches } from '../../kafka/groups/read-groups.ts'
 import { CommandFailure } from '../../shell/failure.ts'
+import type { CommandIo } from '../../shell/io.ts'
 import { fetchLagsOfGroups, type GroupLags, toGroupLags } from './fetch-lags.ts'
 import type { GroupHistory } from './read-history.ts'
 
@@ -36,12 +37,13 @@ export type GroupSource = GroupReader & {
 
 export async function openGroupSource(cluster: CommandCluster): Promise<GroupSource> {
   const { secretsHolder } = cluster.resolved
-  const { signal } = cluster.context.io
-  if (secretsHolder !== undefined) return createAppSource(connectToApp(secretsHolder), signal)
-  return createClientSource(await cluster.connect(), signal)
+  const { io } = cluster.context
+  if (secretsHolder !== undefined) return createAppSource(connectToApp(secretsHolder), io.signal)
+  return createClientSource(await cluster.connect(), io)
 }
 
-function createClientSource(client: KafkaClient, signal: AbortSignal): GroupSource {
+/** Reading `io.signal` takes over Ctrl-C, so only a request that can be cancelled does so. */
+function createClientSource(client: KafkaClient, io: Pick<CommandIo, 'signal'>): GroupSource {
   async function fetchLags(groups: Parameters<typeof describeGroupsInBatches>[1]) {
     const results: GroupResult[] = []
     for await (const batch of describeGroupsInBatches(client, groups)) results.push(...(await fetchLagsOfGroups(client, batch)))
@@ -56,7 +58,7 @@ function createClientSource(client: KafkaClient, signal: AbortSignal): GroupSour
     },
     fetchLags,
     listOfflineCoordinators: async () => findOfflineCoordinators(await client.refresh(allTopics)),
-    rebuildHistory: request => rebuildHistory(client, request, signal),
+    rebuildHistory: request => rebuildHistory(client, request, io.signal),
   }
 }
 

@@ -45,7 +45,7 @@ export interface CommandDecoders {
   decoding(source: DecodedTopic, key?: string, value?: string): Decoding
 }
 
-export interface DecodedTopic {
+interface DecodedTopic {
   readonly topic: string
   readonly client: KafkaClient
 }

@@ -14,12 +14,9 @@ import type { OauthCredentials } from '../../../../src-main/connections/authenti
 
 /** Reads the lines as a command's file, so that they can override the first two. */
 const paste = (...lines: readonly string[]) =>
-  readConnection(
-    ['security.protocol=SASL_SSL', 'sasl.mechanism=OAUTHBEARER', ...lines].join('\n'),
-    readLocalFile,
-    undefined,
-    true,
-  )
+  readConnection(['security.protocol=SASL_SSL', 'sasl.mechanism=OAUTHBEARER', ...lines].join('\n'), readLocalFile, undefined, {
+    hasSaslProtocol: false,
+  })
 
 async function credentialsFrom(...lines: readonly string[]): Promise<OauthCredentials> {
   const pasted = await paste(...lines)
