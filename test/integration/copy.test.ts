@@ -403,8 +403,15 @@ describe('the schemas of a copy', () => {
     it('let the bytes through if the clusters may share a registry', async () => {
       await fill('prod.people', 1, [{ value: framed(personId, ...payload) }])
       const { notes } = await copy('prod.people', { connection })
-      expect(notes?.join()).toContain('the source’s schema registry is not known')
+      expect(notes?.join()).toMatch(/people-value in the target’s registry. Consumers there will misread them, unless/)
       expect(await contentOf(target, 'prod.people')).toEqual(await contentOf(source, 'prod.people'))
+    })
+
+    it('keep their meaning within one cluster, whatever their subject', async () => {
+      const id = await register(source, 'customers-value', record('Customer', { name: 'age', type: 'int' }))
+      await fill('billing', 1, [{ value: framed(id, 2) }])
+      const to = { connection: 'local', topic: 'billing-2' }
+      expect(await copy('billing', { connection, to })).toMatchObject({ failure: undefined, records: 1 })
     })
 
     it('let numbers, GUIDs, unknown ids and records that do not decode through', async () => {

@@ -1,10 +1,10 @@
-import { renameSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import { readNamedFile } from '../../src-main/cli/shell/node-io.ts'
 import { runningFileOf } from '../../src-main/settings/running-file.ts'
-import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
 import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 
@@ -46,6 +46,24 @@ it('browse -c local decodes with the local registry, and still works if running.
   renameSync(path, `${path}.hidden`)
   onTestFinished(() => renameSync(`${path}.hidden`, path))
   expect(await browse()).toMatchObject({ status: 0, stdout: expect.stringMatching(/^0x00000000[\da-f]{2}04\n$/) })
+})
+
+it('-b finds the registry of a cluster in another directory with its generated login, which may not describe log directories', async () => {
+  const file = join(serve.dataFolder, 'security', 'clients', 'java.properties')
+  const address = /^bootstrap.servers=(.+)$/m.exec(readFileSync(file, 'utf8'))?.[1] ?? ''
+  const { stdout } = await runCli(['browse', 'orders', '-b', address, '--command-config', file, '--offsets', '1..1', '--values'])
+  expect(stdout).toBe('{"total":2}\n')
+})
+
+it.each(['topics --create --topic misplaced', 'browse orders'])('%s -c local rejects a copy that has its ports', async line => {
+  const stopped = newDataFolder()
+  onTestFinished(() => removeDataFolder(stopped))
+  for (const name of ['cluster.json', 'running.json', 'security'])
+    cpSync(join(serve.dataFolder, name), join(stopped, name), { recursive: true })
+  expect(await runCli([...line.split(' '), '-c', 'local'], '', { dataDirectory: stopped })).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('no cluster is running'),
+  })
 })
 
 it('an interrupted browse prints its matches so far, marked as partial', async () => {

@@ -48,6 +48,13 @@ async function readBytes(cluster: Cluster, topic: string) {
   return records.map(({ key, value }) => ({ key: toBytes(key), value: toBytes(value) }))
 }
 
+it('says that an object must be passed as JSON text', async () => {
+  const cluster = await startLibraryCluster({ schemaRegistry: true })
+  await expect(cluster.produce('orders', [{ value: { id: 1 } as never }], { valueSchema: true })).rejects.toThrow(
+    'JSON.stringify',
+  )
+})
+
 it('writes and reads Avro keys, values and tombstones as avsc does, with every digit of a long', async () => {
   const cluster = await startLibraryCluster({ schemaRegistry: true })
   const keyPrefix = await register(cluster, 'orders-key', '"string"')

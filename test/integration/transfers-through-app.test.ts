@@ -194,4 +194,14 @@ describe('import', () => {
     const result = await run(`import ${path} -c production --topic orders-empty`)
     expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining('read-only') })
   })
+
+  it('does not mention the retention of a persistent cluster that is read-only', async () => {
+    await run(`topics -c local --create --topic kept`)
+    const workbench = await connectWorkbench(serve.workbench)
+    const settings = { name: 'viewer', bootstrap: [serve.bootstrap.split(',')[0] ?? ''], readOnly: true }
+    await workbench.call('connections.add', settings).finally(() => workbench.close())
+    const { stderr, stdout } = await run(`import ${path} -c viewer --topic kept`)
+    expect(stderr).toContain('read-only')
+    expect(stdout + stderr).not.toContain('may expire')
+  })
 })

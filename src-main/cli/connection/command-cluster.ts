@@ -131,7 +131,7 @@ export class CommandCluster {
     }
     const [appWithConnections, listeners] = await Promise.all([
       this.saved && findAppWithConnections(io),
-      isOnThisComputer(this) ? findAppsInUsualFolders(this.addresses, io) : [],
+      isOnThisComputer(this) ? findAppsInUsualFolders(this.addresses, io, this.options.configFile) : [],
     ])
     this.#apps = [...(appWithConnections === undefined ? [] : [appWithConnections]), ...listeners]
   }
@@ -148,16 +148,10 @@ export class CommandCluster {
       const localFailure = this.#localFailure
       throw localFailure instanceof CommandFailure ? addNote(error, localFailure.message) : adviseOnFailure(error, this)
     })
-    if (this.stoppedFolder !== undefined) await this.#requireStarted(this.stoppedFolder)
+    // The app may have started while the client was waiting for its brokers.
+    if (this.stoppedFolder !== undefined) await this.findApps()
     this.#client = client
     return client
-  }
-
-  /** The app may have been starting, or lack its control socket. But if no process has locked its directory, these brokers are a copy. */
-  async #requireStarted(folder: string): Promise<void> {
-    await this.findApps()
-    const { isDirectoryInUse } = await import('../own/project/project-process.ts')
-    if (this.#localFailure !== undefined && !isDirectoryInUse(folder)) throw this.#localFailure
   }
 
   /**

@@ -48,11 +48,18 @@ export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, 
     await withTimeout(client.refresh(choice.topics, { timeoutMs: connectTimeoutMs }), options.bootstrap)
     // Fails if a broker advertises a localhost address at which another cluster is listening.
     await checkLocalBrokers(client)
+    await rejectCopyOfLocalCluster(choice, options.bootstrap, io)
     return client
   } catch (error) {
     await client.close()
     throw error instanceof KafkaClientError ? new ConnectFailure(describeConnectFailure(error, options.bootstrap)) : error
   }
+}
+
+async function rejectCopyOfLocalCluster({ saved }: ConnectionChoice, bootstrap: string, io: CommandIo): Promise<void> {
+  const connection = saved === undefined ? undefined : (await import('./client-settings.ts')).savedConnection(saved, io)
+  if (connection?.isLocal !== true || connection.bootstrap.join(',') !== bootstrap) return
+  await (await import('./find-running-apps.ts')).requireLocalClusterStarted(io)
 }
 
 /**

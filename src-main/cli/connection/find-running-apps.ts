@@ -9,7 +9,7 @@ import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import type { ConnectionView } from '../../contract/views/app.ts'
 import { temporaryClusterPrefix } from '../../settings/directories.ts'
 import type { CommandIo } from '../shell/io.ts'
-import { pingControlSocket, readRunningFile, startClusterAdvice, undefinedOnError } from './control-client.ts'
+import { NotRunningFailure, pingControlSocket, readRunningFile, startClusterAdvice, undefinedOnError } from './control-client.ts'
 import { clusterFolder, defaultFolder } from './default-folder.ts'
 import { hasPort, type RunningApp } from './resolve-cluster.ts'
 import { clusterRunningIn } from './running-cluster.ts'
@@ -47,13 +47,23 @@ export async function findAppWithConnections(io: CommandIo): Promise<RunningApp 
 const hasSecrets = ({ secretsKept: { where: _where, ...kept } }: ConnectionView): boolean =>
   Object.entries(kept).some(([name, isKept]) => isKept !== false && !name.startsWith('connect'))
 
-/** Looks in the default and temporary directories, which needs neither credentials nor a running broker. */
-export function findAppsInUsualFolders(addresses: readonly Endpoint[], io: CommandIo): Promise<RunningApp[]> {
+/**
+ * Looks in the default and temporary directories, which needs neither credentials nor a running broker. A generated `configFile` leads to
+ * its data directory too, because its user is not authorized to ask the brokers for that.
+ */
+export function findAppsInUsualFolders(
+  addresses: readonly Endpoint[],
+  io: CommandIo,
+  configFile?: string,
+): Promise<RunningApp[]> {
   const temporaryNames = undefinedOnError(() => readdirSync(tmpdir()))?.filter(name => name.startsWith(temporaryClusterPrefix))
-  const ownFolders = new Set([undefinedOnError(() => clusterFolder(io)) ?? defaultFolder(io), defaultFolder(io)])
+  const ownFolders = [undefinedOnError(() => clusterFolder(io)) ?? defaultFolder(io), defaultFolder(io)]
   // Any user can create a temporary directory that claims a port.
-  const temporaryFolders = (temporaryNames ?? []).map(name => join(tmpdir(), name)).filter(isOwnedByUser)
-  return findAppsWithPort([...ownFolders, ...temporaryFolders], addresses)
+  const temporaryFolders = (temporaryNames ?? []).map(name => join(tmpdir(), name))
+  // Generated files are in `security/clients`.
+  const configFolders = configFile === undefined ? [] : [resolve(configFile, '..', '..', '..')]
+  const otherFolders = [...temporaryFolders, ...configFolders].filter(isOwnedByUser)
+  return findAppsWithPort([...new Set([...ownFolders, ...otherFolders])], addresses)
 }
 
 /** Asks the bootstrap brokers for their log directory, whose parent is the data directory if the cluster is ours. */
@@ -70,6 +80,22 @@ async function findAppsWithPort(folders: readonly string[], addresses: readonly 
   const candidates = folders.filter(folder => undefinedOnError(() => hasPort(readRunningFile(folder), addresses)))
   const apps = await Promise.all(candidates.map(folder => readRunningApp(resolve(folder)).catch(() => undefined)))
   return apps.filter(app => app !== undefined)
+}
+
+/**
+ * Rejects if brokers answer at the local cluster's ports although no process is using its data directory. They then belong to a copy of
+ * that directory, which has the same cluster id.
+ */
+export async function requireLocalClusterStarted(io: CommandIo): Promise<void> {
+  const folder = resolve(clusterFolder(io))
+  try {
+    await readRunningApp(folder)
+  } catch (error) {
+    if (!(error instanceof NotRunningFailure)) return
+    // The app may be starting, or lack its control socket.
+    const { isDirectoryInUse } = await import('../own/project/project-process.ts')
+    if (!isDirectoryInUse(folder)) throw error
+  }
 }
 
 export const isOwnedByUser = (folder: string): boolean =>

@@ -9,7 +9,7 @@ import type { ClusterContext, CommandCluster } from './command-cluster.ts'
 import { defaultFolder } from './default-folder.ts'
 import { isOwnedByUser } from './find-running-apps.ts'
 import type { ResolvedCluster } from './resolve-cluster.ts'
-import { describeSecretsAdvice } from './secrets-advice.ts'
+import { describeRegistryAdvice } from './secrets-advice.ts'
 
 export interface OpenCluster {
   readonly client: KafkaClient
@@ -57,7 +57,8 @@ export async function findRegistry(cluster: CommandCluster, resolved: ResolvedCl
   const login = fileLogin ?? (source.from === 'host' ? await findHostLogin(cluster, resolved) : {})
   if (login === null) return null
   if (source.from === 'saved' && fileLogin === undefined && (plainAddress.username ?? plainAddress.oauth)) {
-    const warning = `the schema registry of ${connection} needs a login. ${describeSecretsAdvice(cluster)}.`
+    const advice = describeRegistryAdvice(cluster, { usesOauth: Boolean(plainAddress.oauth) })
+    const warning = `the schema registry of ${connection} needs a login. ${advice}.`
     ;(await loadSettings()).warnOnce(warning, cluster.context.io)
   }
   const { route, loadWriteGuard } = cluster.context

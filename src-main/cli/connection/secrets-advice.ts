@@ -24,9 +24,20 @@ const appAdvice: Readonly<Record<SecretsProblem, string>> = {
   'not-stored': 'The running app has no saved password for it. Enter it in the settings of the connection',
 }
 
-export function describeSecretsAdvice({ resolved: { secretsProblem }, configFlag }: AdvisedCluster): string {
+function describeSecretsAdvice({ resolved: { secretsProblem }, configFlag }: AdvisedCluster): string {
   if (secretsProblem !== undefined) return `${appAdvice[secretsProblem]}, or pass the login with ${configFlag} FILE`
   return `The app cannot run this command with these options and clusters, so pass the login with ${configFlag} FILE`
+}
+
+/** A file that has only the brokers' login does not help, so this names the registry's properties. */
+export function describeRegistryAdvice(cluster: AdvisedCluster, { usesOauth }: { readonly usesOauth: boolean }): string {
+  const properties = usesOauth
+    ? 'bearer.auth.credentials.source=OAUTHBEARER and the other bearer.auth properties'
+    : 'basic.auth.credentials.source=USER_INFO and basic.auth.user.info=USER:PASSWORD'
+  const { configFile } = cluster.options
+  return configFile === undefined
+    ? `${describeSecretsAdvice(cluster)}, which needs ${properties}`
+    : `Add ${properties} to ${configFile}`
 }
 
 export const addNote = ({ message }: ConnectFailure, note: string): ConnectFailure =>

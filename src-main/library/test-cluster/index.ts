@@ -469,8 +469,13 @@ const toPath = (file: ClusterOptions['file']) => (typeof file === 'object' && fi
 
 const toTopic = (topic: string | TopicOptions): TopicOptions => (typeof topic === 'string' ? { name: topic } : topic)
 
-const toBase64 = (data: string | Uint8Array | null = null): string | null =>
-  data === null ? null : Buffer.from(data).toString('base64')
+function toBase64(data: string | Uint8Array | null = null): string | null {
+  try {
+    return data === null ? null : Buffer.from(data).toString('base64')
+  } catch (cause) {
+    throw new TypeError('a key, value or header must be a string, bytes or null; use JSON.stringify for an object', { cause })
+  }
+}
 
 const optionNames = [
   'brokers',

@@ -2,6 +2,8 @@
 // find the schema ids in the records and fetch their schemas from the source's registry, register those in the target's registry, and
 // replace the ids in the records. A preview does the first step, and only checks that the second would succeed.
 // Bytes can look like a schema id by chance, so a fetched schema is only a *candidate* until a record is known to use it.
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { isSameEndpoint } from '../../../broker-core/kafka/env/network.ts'
 import { refused } from '../../base/failures.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { type RecordPart, type SchemaId, SchemaIdFinder, withSchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
@@ -29,7 +31,7 @@ export class CopiedSchemas {
     this.#candidates = new CandidateSchemas({ ...lookup, registry: source.registry }, 'source')
     this.#idFinder = new SchemaIdFinder(context.request.topic, this.#candidates.find)
     this.#unchangedIdCheck =
-      source.registry === null && target.registry !== null
+      source.registry === null && target.registry !== null && !isSameCluster(source.client, target.client)
         ? new UnchangedIdCheck({ ...lookup, registry: target.registry }, context.request.to.topic)
         : undefined
   }
@@ -72,7 +74,8 @@ export class CopiedSchemas {
     const reason =
       this.#context.source.registry === null ? 'the source’s schema registry is not known' : 'no schema of the source fits them'
     const doubtfulIdsNote = `Some records seem to have a schema ID, but ${reason}. Their bytes are copied unchanged.`
-    return [...(hasDoubtfulIds ? [doubtfulIdsNote] : []), ...(this.#unchangedIdCheck?.notes() ?? [])]
+    const check = this.#unchangedIdCheck
+    return [...(hasDoubtfulIds ? [doubtfulIdsNote] : []), ...(check ? [...check.notes(), ...check.listUnprovenIdNotes()] : [])]
   }
 
   /** Returns the real schema ids in each record, and marks their schemas as used. The `source` of an id is its candidate. */
@@ -97,7 +100,7 @@ export class CopiedSchemas {
       if (registry === null)
         throw refused(
           `the records use schema ${schema.id}, but the target has no schema registry`,
-          `Add one to its connection. ${copyWithoutSchemasHint}`,
+          `Add one to its connection, or name one with --to-registry. ${copyWithoutSchemasHint}`,
           'SCHEMAS_UNAVAILABLE',
         )
       const registration = { registry, sourceSchemas, resolvedSchema, isDryRun, signal }
@@ -109,6 +112,13 @@ export class CopiedSchemas {
     const { request } = this.#context
     return targetSubject(subjects, part, request.topic, request.to.topic)
   }
+}
+
+/** The cluster id alone does not tell a copy of a data directory from its original. */
+function isSameCluster(first: KafkaClient, second: KafkaClient): boolean {
+  const [one, other] = [first.cluster(), second.cluster()]
+  const sharesBroker = [...one.brokers.values()].some(a => [...other.brokers.values()].some(b => isSameEndpoint(a, b)))
+  return one.clusterId === other.clusterId && sharesBroker
 }
 
 const compareOldestFirst = (a: CandidateSchema, b: CandidateSchema): number =>

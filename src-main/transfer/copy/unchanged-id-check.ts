@@ -16,6 +16,8 @@ export class UnchangedIdCheck {
   readonly #idFinder: SchemaIdFinder
   /** After the registry has failed once, it gets no further requests, because each could wait for a timeout. */
   #registryProblem: string | undefined
+  /** An id that the target's registry has for a related topic. Nothing shows whether it is the same schema as in the source. */
+  #unprovenId: SchemaId | undefined
 
   /** `context` has the target's registry. */
   constructor(context: SchemaLookupContext, targetTopic: string) {
@@ -41,16 +43,22 @@ export class UnchangedIdCheck {
     if (this.#registryProblem === undefined) await this.#lookUp(records)
     if (this.#registryProblem !== undefined) return undefined
     for (const record of records) this.#idFinder.observe(record)
-    const topics = [this.#context.topic, this.#targetTopic]
-    const misread = records.flatMap(it => this.#idFinder.find(it)).find(it => isMisread(it, topics))
-    if (misread === undefined) return undefined
-    const { id, subjects } = misread.source
-    return `${misread.part}s have schema ID ${id}, which belongs to ${formatList([...new Set(subjects)])} in the target’s registry, so consumers there would misread them`
+    const topics = { source: this.#context.topic, target: this.#targetTopic }
+    const ids = records.flatMap(it => this.#idFinder.find(it)).filter(isResolvedByTarget)
+    const misread = ids.find(it => belongsToOtherTopics(it.source.subjects, topics))
+    this.#unprovenId ??= ids[0]
+    return misread && `${describeId(misread)}, so consumers there would misread them`
   }
 
   notes(): string[] {
     if (this.#registryProblem === undefined) return []
     return [`It is not known whether the target’s consumers would misread the records: ${this.#registryProblem}.`]
+  }
+
+  /** For records that are known to come from another cluster. */
+  listUnprovenIdNotes(): string[] {
+    if (this.#unprovenId === undefined) return []
+    return [`The ${describeId(this.#unprovenId)}. Consumers there will misread them, unless both clusters share that registry.`]
   }
 
   async #lookUp(records: readonly RecordBytes[]): Promise<void> {
@@ -64,20 +72,38 @@ export class UnchangedIdCheck {
   }
 }
 
-function isMisread({ part, bytes, framing, source: { subjects, built } }: SchemaId, topics: readonly string[]): boolean {
+function describeId({ part, source: { id, subjects } }: SchemaId): string {
+  const owners = subjects.length === 0 ? 'a schema' : formatList([...new Set(subjects)])
+  return `${part}s have schema ID ${id}, which belongs to ${owners} in the target’s registry`
+}
+
+/** Whether the target's consumers would decode the part with whichever schema has its id there. */
+function isResolvedByTarget({ part, bytes, framing, source: { built } }: SchemaId): boolean {
   // A GUID names the same schema in every registry.
-  if (framing.id.kind === 'guid' || !belongsToOtherTopics(subjects, topics)) return false
+  if (framing.id.kind === 'guid') return false
   // The finder accepts an id in a header without decoding the bytes.
   if (framing.isInHeaders) return matchesSchema({ bytes, framing, schema: built })
   // If a topic has few numeric keys, all of them may match a schema by chance.
   return part === 'value' || !isNumberSize(bytes.length)
 }
 
-/** Mirrors and dead-letter topics have their origin in their name, so `orders-value` may belong to `prod.orders` or `orders.DLT`. */
-export function belongsToOtherTopics(subjects: readonly string[], topics: readonly string[]): boolean {
+const toSegments = (topic: string): string => `.${topic.replaceAll(/[^a-z\d]/gi, '.')}.`
+
+/**
+ * Mirrors and dead-letter topics have their origin in their name, so `orders-value` may belong to the source `prod.orders` or `orders.DLT`.
+ * The target's name says nothing about the records, unless they are returning to their own topic.
+ */
+export function belongsToOtherTopics(
+  subjects: readonly string[],
+  topics: Readonly<Record<'source' | 'target', string>>,
+): boolean {
   const isOfOtherTopic = (subject: string) => {
     const subjectTopic = /^(.+)-(?:key|value)$/.exec(removeContext(subject))?.[1]
-    return subjectTopic !== undefined && topics.every(topic => !topic.includes(subjectTopic))
+    return (
+      subjectTopic !== undefined &&
+      subjectTopic !== topics.target &&
+      !toSegments(topics.source).includes(toSegments(subjectTopic))
+    )
   }
   return subjects.length > 0 && subjects.every(isOfOtherTopic)
 }

@@ -2,6 +2,7 @@ import { dirname } from 'node:path'
 import { describeLogDirectories } from '../../../broker-core/client/admin/log-directories.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { isReadOnlyError } from '../../../broker-core/client/write-guard.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { keepRecords } from '../../local-cluster/keep-records.ts'
 import { tryReadJson } from '../../settings/json-file.ts'
@@ -13,7 +14,7 @@ export async function keepImportedRecords(client: KafkaClient, topic: string): P
   try {
     return await keepRecords(client, [topic], 'imported')
   } catch (error) {
-    if (!(error instanceof KafkaClientError)) throw error
+    if (!(error instanceof KafkaClientError) || isReadOnlyError(error)) throw error
     return `The imported records may expire after seven days, because retention.ms=-1 could not be set: ${reasonOf(error)}`
   }
 }

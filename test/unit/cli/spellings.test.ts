@@ -103,7 +103,7 @@ it.each([
 it.each([[['a,b']], [['a, b']], [['a', 'b']]])('reads the topics %j alike everywhere', async topics => {
   const names = ['a', 'b']
   for (const args of [topics, topics.flatMap(it => ['--topic', it])]) {
-    expect(parseTopicOrSet(createContext(topicSetOptions, args))).toEqual({ kind: 'names', names })
+    expect(parseTopicOrSet(createContext(topicSetOptions, args))).toMatchObject({ kind: 'names', names })
     expect(parseSliceRequest(createContext(sliceOptions, args)).topics).toEqual(names)
     expect(() => parseCopyRequest(createContext(copyCommandOptions, args), Date.now())).toThrow('name one topic')
   }

@@ -23,13 +23,15 @@ it.each([
   [['orders-eu-value'], true],
   [['orders-value'], false],
   [[':.shop:orders-key'], false],
-  [['archive-value'], false],
+  [['archive.DLT-value'], false],
+  [['archive-value'], true],
+  [['ders-value'], true],
   [['people-value', 'orders-value'], false],
   [['people-value', 'shop.Order'], false],
   [['people-shop.Person'], false],
   [[], false],
 ])('in a copy from prod.orders to archive.DLT, the subjects %j belong to other topics: %s', (subjects, expected) =>
-  expect(belongsToOtherTopics(subjects, ['prod.orders', 'archive.DLT'])).toBe(expected),
+  expect(belongsToOtherTopics(subjects, { source: 'prod.orders', target: 'archive.DLT' })).toBe(expected),
 )
 
 describe('the position of a copy', () => {

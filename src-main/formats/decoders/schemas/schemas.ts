@@ -130,8 +130,17 @@ function createAvroJsonDecoder(framing: Framing, registered: RegisteredSchema): 
 
 const createFramedDecoder = (framing: Framing, registered: RegisteredSchema, findExternalMessage?: FindMessage): Decoder =>
   registered.type === 'JSON'
-    ? createFramedJsonDecoder(framing, registered)
+    ? createJsonDecoder(framing, registered)
     : createBinaryDecoder(framing, registered, findExternalMessage)
+
+function createJsonDecoder(framing: Framing, registered: RegisteredSchema): Decoder {
+  const decoder = createFramedJsonDecoder(framing, registered)
+  const read = (bytes: Uint8Array) => decoder.decode(bytes)
+  return {
+    ...decoder,
+    recognise: (bytes, isWhole) => (isNumberInsteadOfId(framing, read, bytes) ? undefined : decoder.recognise(bytes, isWhole)),
+  }
+}
 
 function withRival(decoder: Decoder, framing: Framing, { rival, idKind }: RegisteredSchema): Decoder {
   if (rival === undefined) return decoder

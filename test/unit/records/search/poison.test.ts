@@ -136,6 +136,13 @@ it.each<[string, Value[], Partial<DecodingChoice>?]>([
   expect(await judge(values, choice)).toEqual({ problems: [], unchecked: 0 })
 })
 
+it.each([1, 2, 3])('a 64-bit number that starts like the schema id %i is shown as a number', async id => {
+  const record = toRecord(frame(id, '\xff\xff\xff'))
+  const decoding = newDecoding({ topic: 'other', key: 'auto', value: 'auto', schemas: registry })
+  await decoding.prepare([record])
+  expect(recordRow(0, record, decoding).value).toMatchObject({ decoder: 'int64', text: String((id + 1) * 2 ** 24 - 1) })
+})
+
 it.each<[string, Value, Partial<DecodingChoice>]>([
   ['the registry is down', avro, { schemas: downRegistry }],
   ['the registry is down, and Avro was chosen', avro, { schemas: downRegistry, value: 'avro' }],
