@@ -28,11 +28,14 @@ const comparedRecordsMax = 1_000
 /** Judges the records of one topic. */
 export class PoisonWatch {
   readonly #decoding: Decoding
+  readonly #maySkipSample: boolean
   #usualFormats = notSampled
   #preparedCount = 0
 
-  constructor(decoding: Decoding) {
+  /** A scan that workers may share must not skip the sample, or its verdicts would depend on which records each of them gets first. */
+  constructor(decoding: Decoding, { maySkipSample = false }: { readonly maySkipSample?: boolean }) {
     this.#decoding = decoding
+    this.#maySkipSample = maySkipSample
   }
 
   /**
@@ -41,7 +44,8 @@ export class PoisonWatch {
    */
   async prepare(records: readonly LogRecord[]): Promise<boolean> {
     this.#preparedCount += records.length
-    if (this.#preparedCount <= comparedRecordsMax && !(await needsSample(records, this.#decoding))) return false
+    const isSmall = this.#maySkipSample && this.#preparedCount <= comparedRecordsMax
+    if (isSmall && !(await needsSample(records, this.#decoding))) return false
     this.#usualFormats = await this.#decoding.loadUsualFormats()
     return true
   }

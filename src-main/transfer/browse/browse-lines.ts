@@ -20,6 +20,8 @@ export interface LineSettings {
   readonly order: ViewOrder | undefined
   readonly hasFilter: boolean
   readonly hintedFields: readonly string[] | undefined
+  /** See `PoisonWatch`. */
+  readonly maySkipSample?: boolean
 }
 
 export interface BrowsedLines extends Lines {
@@ -64,7 +66,7 @@ export const browseTask = defineTask<LineSettings, BrowsedLines>('browse', setti
       failures = { count: (failures?.count ?? 0) + 1, first: failures?.first ?? problem }
     })
     // The user who searches for poison records needs no note about them.
-    const watch = topic.search.filter.hasPoisonTerm ? undefined : new PoisonWatch(topic.decoding)
+    const watch = topic.search.filter.hasPoisonTerm ? undefined : new PoisonWatch(topic.decoding, settings)
     const keyResult = style === 'text' || style === 'json' ? 'decoded' : 'unknown'
     const valueResult = typeof style === 'string' ? 'decoded' : 'unknown'
     const formatAndJudge = (partition: number, record: LogRecord) => {

@@ -1,5 +1,6 @@
 // Produces the output of the `browse` command, either in its own process or in a worker of the app.
 import type { PrintedOutcome } from '../../contract/views/browse.ts'
+import { hasEndOffsets } from '../../shared/text/offset-text.ts'
 import type { LineSettings } from './browse-lines.ts'
 import { BrowsePrinter, type WriteOutput } from './browse-printer.ts'
 import { browseRecords, type BrowseRequest, type BrowseSetRequest } from '../../records/browse/browse-records.ts'
@@ -14,7 +15,10 @@ export async function printRecords(
   { printedMax, ...settings }: PrintSettings,
   write: WriteOutput,
 ): Promise<PrintedOutcome> {
-  const printer = new BrowsePrinter({ write, signal: request.signal }, settings)
+  const { selection } = request
+  const hasEndOffset = hasEndOffsets(selection.start) || ('untilOffset' in selection && typeof selection.untilOffset === 'number')
+  const maySkipSample = typeof selection.newest === 'number' || hasEndOffset
+  const printer = new BrowsePrinter({ write, signal: request.signal }, { ...settings, maySkipSample })
   let isCut = false
   try {
     const outcome = await browseRecords(

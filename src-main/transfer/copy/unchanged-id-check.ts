@@ -2,6 +2,7 @@
 // That is correct if both clusters share it, so a copy is rejected only if the target's registry shows that an id means something else.
 // An import also leaves ids unchanged, and warns by the same rule.
 import { refused } from '../../base/failures.ts'
+import { isApicurio } from '../../connections/registry/client.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { isNumberSize, type SchemaId, SchemaIdFinder } from '../../formats/decoders/schemas/schema-ids.ts'
 import { matchesSchema } from '../../formats/decoders/schemas/schema-match.ts'
@@ -40,6 +41,9 @@ export class UnchangedIdCheck {
 
   /** Says which id the target's consumers would misread, if any, in a text that completes "the …". */
   async describeMisreading(records: readonly RecordBytes[]): Promise<string | undefined> {
+    const { registry } = this.#context
+    // Apicurio has two kinds of ids, and a record does not say which one it uses.
+    if (registry !== null && isApicurio(registry)) return undefined
     if (this.#registryProblem === undefined) await this.#lookUp(records)
     if (this.#registryProblem !== undefined) return undefined
     for (const record of records) this.#idFinder.observe(record)
