@@ -116,7 +116,8 @@ export class CopiedSchemas {
 
 /** The cluster id alone does not tell a copy of a data directory from its original. */
 function isSameCluster(first: KafkaClient, second: KafkaClient): boolean {
-  const [one, other] = [first.cluster(), second.cluster()]
+  const one = first.cluster()
+  const other = second.cluster()
   const sharesBroker = [...one.brokers.values()].some(a => [...other.brokers.values()].some(b => isSameEndpoint(a, b)))
   return one.clusterId === other.clusterId && sharesBroker
 }
