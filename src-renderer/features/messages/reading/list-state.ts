@@ -31,12 +31,18 @@ export interface ListState {
   readonly showControl: boolean
   readonly search: Search
   readonly fieldFilters: readonly FieldValueFilter[]
+  /** Whether new records are added as they arrive. A tab of an earlier release has only the choice `live`, so use `isLiveList`. */
+  readonly isLive?: boolean | undefined
+  /** The topics of a set whose rows are hidden, and which Live does not fetch. */
+  readonly muted?: readonly string[] | undefined
   readonly sorting?: Sorting | null | undefined
   readonly openView?: OpenView | undefined
   readonly selected: RowPosition | null
   /** Whether the inspector is open for the selected record. */
   readonly isInspecting: boolean
 }
+
+export const isLiveList = ({ isLive, choice }: Pick<ListState, 'isLive' | 'choice'>): boolean => isLive ?? choice.kind === 'live'
 
 export interface ListProps {
   readonly list: ListState
@@ -70,6 +76,8 @@ const listState = z.object({
     linked: z.optional(z.string()),
   }),
   fieldFilters: z.array(z.object({ kind: z.literal('field'), field: z.string(), equals: z.nullable(fieldValue) })),
+  isLive: z.optional(z.boolean()),
+  muted: z.optional(z.array(z.string())),
   sorting: z.nullish(z.object({ column: z.string(), descending: z.boolean() })),
   openView: z.optional(z.object({ name: z.string(), overrides: z.record(z.string(), z.string()) })),
   selected: z.nullable(z.extend(recordPosition, { topic: z.exactOptional(z.string()) })),
