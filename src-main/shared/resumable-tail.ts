@@ -1,18 +1,9 @@
 // A tail (a live view) runs in a worker process, which may crash or be killed. A new worker then resumes it. This file merges the items of
 // such successive workers into one uninterrupted stream.
 import { fullCoverage, type Gap, isFailedRead } from '../contract/coverage.ts'
-import type { PageBoundary } from '../contract/views/records.ts'
-import type { SetTailItem, TailItem, TopicPosition } from '../contract/views/search.ts'
+import type { SetTailItem, TopicPosition } from '../contract/views/search.ts'
 import { toCoverage } from './gaps.ts'
 import { type ExplainedPart, mergeExplanations, noExplanation } from './query/explanation.ts'
-
-/** Combines the tails of successive workers, each resuming after a crashed one. */
-interface ResumableTail {
-  /** Call it when a worker starts. Returns the offset of each partition at which it starts, or null to start with new records. */
-  from(): PageBoundary | null
-  /** Converts an item from the current worker into an item of the whole tail. Returns undefined for a duplicate. */
-  take(item: TailItem): TailItem | undefined
-}
 
 /** What a tail has reported so far. */
 interface TailTotals {
@@ -24,32 +15,10 @@ interface TailTotals {
   readonly explained: ExplainedPart
 }
 
-export function createResumableTail(startOffsets: PageBoundary | null = null): ResumableTail {
-  let resumeOffsets = startOffsets
-  let knownPartitionCount = 0
-  const totals = createTailTotals()
-  return {
-    from() {
-      totals.startWorker()
-      return resumeOffsets
-    },
-    take(item) {
-      if (item.kind === 'failure') return item
-      if (item.kind === 'ready') {
-        // A worker sends `ready` when it starts, and when partitions are added. The UI must see this only if there are new partitions.
-        if (item.partitions.length <= knownPartitionCount) return undefined
-        knownPartitionCount = item.partitions.length
-        resumeOffsets = item.from
-        return item
-      }
-      // Any other item has new rows.
-      resumeOffsets = item.next
-      return totals.add(item)
-    },
-  }
-}
-
-/** Like `createResumableTail`, for a topic set. It also joins the streams before and after a topic is muted or unmuted. */
+/**
+ * Combines the tails of successive workers, or the streams before and after a topic is muted or unmuted. Start each with `from()`, and
+ * pass its items through `take`.
+ */
 export function createResumableSetTail(starts: readonly TopicPosition[] | null = null) {
   let positions: Map<string, TopicPosition> | undefined
   const totals = createTailTotals()
@@ -67,7 +36,7 @@ export function createResumableSetTail(starts: readonly TopicPosition[] | null =
   }
 }
 
-type RowsItem = Extract<TailItem | SetTailItem, { kind: 'rows' }>
+type RowsItem = Extract<SetTailItem, { kind: 'rows' }>
 
 function createTailTotals() {
   let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, explained: { scanned: 0, explanation: noExplanation } }

@@ -55,7 +55,7 @@ export class Tail {
     const { signal } = this.#options
     const loops = this.#loops
     while (!signal.aborted && !loops.hasFailed()) {
-      await this.#positions.refresh()
+      await this.#positions.refresh?.()
       for (const [leaderId, positions] of await this.#groupByLeaderWithRetries()) {
         // After a leader change, the old leader's loop may still be fetching all of these partitions. A new loop would end at once.
         if (positions.every(it => this.#isInFlight(it))) continue

@@ -1,14 +1,13 @@
 // The partitions that a *tail* follows, with its position in each one. A tail keeps fetching new records without a consumer group, like
-// `tail -f`. This file keeps the partitions in step with the cluster's metadata: it finds their leaders, adds new partitions, and starts
-// again at offset 0 if a topic has been recreated.
-import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
+// `tail -f`. This file keeps the partitions in step with the cluster's metadata: it finds their leaders, and starts again
+// at offset 0 if a topic has been recreated.
+import type { TopicPartition } from '../../kafka/model/ids.ts'
 import type { CancelSignal } from '../cancel.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { TopicMetadata } from '../metadata/cluster-metadata.ts'
 
 const retryTopicAfterMs = 5_000
-const partitionRefreshIntervalMs = 3_000
 
 /** Errors of a topic, as opposed to connection errors. */
 const topicErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID', 'TOPIC_AUTHORIZATION_FAILED'])
@@ -33,7 +32,7 @@ export interface TailedPartitions {
   /** How long a Fetch request may wait at the broker, and the shortest time between two of them while no partition lags. */
   readonly pace: { readonly waitMs: number; readonly intervalMs: number }
   /** Looks for new partitions, if that is due. */
-  refresh(): Promise<void>
+  refresh?(): Promise<void>
   groupByLeader(): Promise<PositionsByLeader> | PositionsByLeader
   moveToEnd(moved: ReadonlySet<TailedPosition>): void
   /** False once a position has been replaced, because its topic was recreated. */
@@ -43,7 +42,6 @@ export interface TailedPartitions {
 }
 
 interface PositionsOptions {
-  readonly newPartitions?: boolean
   /** Where to start in each partition. */
   readonly positions: readonly Omit<TailedPosition, 'topicId' | 'skippedFrom'>[]
   readonly signal: CancelSignal
@@ -60,13 +58,11 @@ export class TailPositions implements TailedPartitions {
   #positions: readonly TailedPosition[]
   /** The topics that are missing or not authorized, each with the time of its next attempt. */
   readonly #failedTopics = new Map<string, { readonly error: KafkaClientError; readonly retryAtMs: number }>()
-  #partitionsRefreshedAtMs: number
 
   constructor(client: KafkaClient, options: PositionsOptions, onTopicError: (error: KafkaClientError) => void) {
     this.#client = client
     this.#options = options
     this.#onTopicError = onTopicError
-    this.#partitionsRefreshedAtMs = client.env.clock.monotonicMs()
     this.#positions = options.positions.map(it => ({ ...it, topicId: undefined, skippedFrom: undefined }))
   }
 
@@ -109,25 +105,6 @@ export class TailPositions implements TailedPartitions {
       this.#onTopicError(error)
       return error
     }
-  }
-
-  /** Starts following the partitions that have been added to the topics, from offset 0. Checks at most every few seconds. */
-  async refresh(): Promise<void> {
-    if (this.#options.newPartitions !== true) return
-    const nowMs = this.#client.env.clock.monotonicMs()
-    if (nowMs - this.#partitionsRefreshedAtMs < partitionRefreshIntervalMs) return
-    this.#partitionsRefreshedAtMs = nowMs
-    const topics = [...new Set(this.#positions.map(it => it.topic))]
-    const { signal } = this.#options
-    // Connection errors are ignored here, because the Fetch requests report them.
-    await this.#client.refresh(topics, { signal, timeoutMs: partitionRefreshIntervalMs }).catch(() => undefined)
-    const followedNames = new Set(this.#positions.map(it => partitionName(it.topic, it.partition)))
-    const currentPartitions = topics.flatMap(topic =>
-      (this.#client.cluster().topics.get(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })),
-    )
-    const newPartitions = currentPartitions.filter(it => !followedNames.has(partitionName(it.topic, it.partition)))
-    const newPositions = newPartitions.map(it => ({ ...it, offset: 0, topicId: undefined, skippedFrom: undefined }))
-    if (newPositions.length > 0) this.#positions = [...this.#positions, ...newPositions]
   }
 
   /** Makes later requests list these partitions last. */

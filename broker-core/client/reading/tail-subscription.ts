@@ -19,6 +19,8 @@ interface TopicStart {
 export interface Subscription {
   /** Other topics start at offset 0. */
   readonly starts: readonly TopicStart[]
+  /** The partitions to fetch of each topic. Null means all, including those that are added later. */
+  readonly partitions: readonly number[] | null
   /** Refreshes the client's metadata, and returns the topics to follow. */
   listTopics(): Promise<readonly string[]>
   /** Called before a topic is first fetched, and again if it has been recreated. */
@@ -36,6 +38,8 @@ interface SubscribedTopic {
   start: TopicStart
   /** In the order of the next request. */
   readonly positions: Set<TailedPosition>
+  /** How many partitions the topic is known to have, including those that are not fetched. */
+  partitionCount?: number
   /** Undefined while the topic has an error. */
   metadata?: TopicMetadata | undefined
   error?: TopicMetadata['error']
@@ -202,12 +206,17 @@ export class TailSubscription implements TailedPartitions {
       positions.clear()
     }
     topic.metadata = metadata
-    if (positions.size === 0) {
+    const knownCount = isRecreated ? 0 : (topic.partitionCount ?? 0)
+    topic.partitionCount = Math.max(knownCount, partitions.length)
+    const isFetched = (partition: number) => this.#subscription.partitions?.includes(partition) ?? true
+    if (knownCount === 0) {
       const known = isRecreated ? [] : (start.offsets ?? partitions.map(() => null))
-      topic.start = { topic: name, topicId, offsets: [...known, ...partitions.slice(known.length).map(() => 0)] }
+      const offsets = [...known, ...partitions.slice(known.length).map(() => 0)]
+      topic.start = { topic: name, topicId, offsets: offsets.map((offset, partition) => (isFetched(partition) ? offset : null)) }
       this.#subscription.onStart(topic.start, isRecreated)
     }
-    for (const { partition } of partitions.slice(positions.size)) {
+    for (const { partition } of partitions.slice(knownCount)) {
+      if (!isFetched(partition)) continue
       const offset = topic.start.offsets?.[partition]
       positions.add({
         topic: name,

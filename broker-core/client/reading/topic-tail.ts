@@ -9,11 +9,8 @@ import { Tail } from './tail-loops.ts'
 import type { Subscription } from './tail-subscription.ts'
 
 export interface TailOptions {
-  /**
-   * Where to start in each partition. With `startsAtEnd`, the tail starts at the end offset that the first response reports, and passes
-   * that offset to `receive` with an empty list of batches.
-   */
-  readonly positions: readonly (TopicPartition & { readonly offset: number; readonly startsAtEnd?: boolean })[]
+  /** Where to start in each partition. */
+  readonly positions: readonly (TopicPartition & { readonly offset: number })[]
   /** Follows a changing set of topics instead of `positions`. No error of a topic or of a broker then ends the tail. */
   readonly subscription?: Subscription
   readonly isolation?: IsolationLevel
@@ -24,8 +21,6 @@ export interface TailOptions {
   readonly waitMs?: number
   /** The size limit of one request. Default: 4 MiB. */
   readonly fetchBytesMax?: number
-  /** Whether to follow partitions that are added to the topics later, from their start. Default: false. */
-  readonly newPartitions?: boolean
   /** Called for each partition of each response, even if it has no new records. */
   readonly onFetched?: (fetched: FetchedPartition) => void
   /** Called for a partition that has no leader, or that a throttled response leaves out. In a subscription, also for any other error. */

@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { jobsMax, tailsMax } from '../../contract/limits.ts'
-import type { ScanItem, SetTailItem, TailItem } from '../../contract/views/search.ts'
+import type { ScanItem, SetTailItem } from '../../contract/views/search.ts'
 import type { CallContext, Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import type { BrowseItem } from '../../contract/views/browse.ts'
 import { refused } from '../../base/failures.ts'
@@ -21,7 +21,8 @@ import {
 } from '../workers/dedicated-worker.ts'
 import { WorkerLost } from '../workers/worker-watch.ts'
 import { createResumableScan, createDoneItem } from '../../records/search/resumable-streams.ts'
-import { createResumableSetTail, createResumableTail } from '../../shared/resumable-tail.ts'
+import { createResumableSetTail } from '../../shared/resumable-tail.ts'
+import { tailOneTopic } from '../../records/topic-set/tail-one-topic.ts'
 import { computeHistogram, createHistogramCache } from '../../records/search/histogram.ts'
 import { countNewRecords } from '../../records/search/new-records.ts'
 import { checkExpression } from '../../records/search/filters/javascript-filter.ts'
@@ -90,7 +91,8 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
       return await callWithinLimit(acquireJobSlot, () => workers.call('records.testFilter', request, signal))
     },
     'topicSet.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamSetTail(workers, request, signal)),
-    'records.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamTail(workers, request, signal)),
+    'records.tail': (request, { signal }) =>
+      streamWithinLimit(acquireTailSlot, () => tailOneTopic(request, setRequest => streamSetTail(workers, setRequest, signal))),
     async 'records.histogram'(request, { signal }) {
       const { topicDetails, histogramClient } = monitors.of(request.connection)
       // The histogram may come across a transaction marker. Markers take up offsets, so the topic's record count is then only an upper
@@ -234,21 +236,7 @@ async function* streamBrowse(
   }
 }
 
-/** Streams new records as they arrive. After a crash it resumes like a scan: `tail.take` leaves out what has already been sent. */
-async function* streamTail(
-  workers: DedicatedWorkers,
-  request: ParsedOf<'records.tail'>,
-  signal: AbortSignal,
-): AsyncGenerator<TailItem, void> {
-  validateFilter(request.filter)
-  const tail = createResumableTail(request.from)
-  const items = workers.stream('records.tail', () => ({ ...request, from: tail.from() }), { signal, ...oneItemAtATime })
-  for await (const item of items) {
-    const unsentItem = tail.take(item)
-    if (unsentItem !== undefined) yield unsentItem
-  }
-}
-
+/** Streams new records as they arrive. After a crash, the next worker resumes after the last item. */
 async function* streamSetTail(
   workers: DedicatedWorkers,
   request: ParsedOf<'topicSet.tail'>,

@@ -18,7 +18,6 @@ import { createKeyTables } from '../../records/keys/serve-keys.ts'
 import { readIntactRecord } from '../../records/reading/one-record.ts'
 import { hasPoisonTerm, recordFilter } from '../../records/search/filters/record-filter.ts'
 import { scan, scanTopicSet } from '../../records/search/scan-loop.ts'
-import { tail } from '../../records/search/tail.ts'
 import { tailTopicSet } from '../../records/topic-set/tail-topic-set.ts'
 import { computeStats, computeTopicSetStats } from '../../records/stats/compute-stats.ts'
 import { traceTopics } from '../../records/trace/trace-topics.ts'
@@ -121,10 +120,6 @@ export const searchWorkerCalls = (context: WorkerContext) => {
     'topicSet.tail': (request, { signal }) =>
       sources.run(request.connection, tailClientId, ({ client, schemas }) =>
         tailTopicSet({ client, request, signal, createDecoding: createSetDecodings(context, request.decoders, schemas) }),
-      ),
-    'records.tail': (request, { signal }) =>
-      sources.run(request.connection, tailClientId, ({ client, schemas }) =>
-        tail({ client, request, signal, decoding: createRequestDecoding(context, request, schemas), from: request.from }),
       ),
     'trace.follow': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {

@@ -68,8 +68,9 @@ const topicPosition = z.object({
 })
 
 const tailTopicSet = onTopicSet.extend({
-  // The two limits apply to each topic separately.
+  // The two limits and `partitions` apply to each topic separately. Other partitions have null offsets in positions.
   ...tailRecords.pick({
+    partitions: true,
     filter: true,
     fields: true,
     batchFacts: true,
@@ -77,6 +78,11 @@ const tailTopicSet = onTopicSet.extend({
     rowsPerSecondMax: true,
     burstRowsMax: true,
   }).shape,
+  /**
+   * False is for one named topic, which then behaves as in `records.tail`: nothing but positions names it, the stream fails if it cannot
+   * be read at the start, and a later error is a `failure` as well as a gap.
+   */
+  isInSet: z.boolean().default(true),
   /** These topics are not fetched. When one is unmuted, it continues with new records. */
   muted: z.array(topicName).max(topicsMax).readonly().default([]),
   /** Where an earlier stream of the same `topics` stopped. Unlisted topics are new, and are read in full. Null starts at the end. */

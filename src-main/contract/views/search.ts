@@ -262,11 +262,11 @@ export type TailItem =
 export interface TopicPosition {
   readonly topic: string
   readonly topicId: string | null
-  /** By partition. Null means the end, of an unreadable partition or of a muted or denied topic. Further partitions start at 0. */
+  /** By partition. Null means the end, of an unreadable or unselected partition, or of a muted or denied topic. Further partitions start at 0. */
   readonly offsets: readonly (number | null)[] | null
 }
 
-/** An item of `topicSet.tail`. Rows, skipped ranges, settled records and gaps have a `topic`. */
+/** An item of `topicSet.tail`. Rows, skipped ranges, settled records and gaps have a `topic`, unless `isInSet` is false. */
 export type SetTailItem =
   /** Has every topic, including the muted ones. It is sent again after a worker's crash, but not for a new topic. */
   | { readonly kind: 'ready'; readonly from: readonly TopicPosition[] }

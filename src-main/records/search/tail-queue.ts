@@ -48,16 +48,12 @@ export class TailQueue {
     return this.#heldBytes
   }
 
-  get isFull(): boolean {
-    return this.#heldBytes > heldBytesMax
-  }
-
   /**
-   * `lag` is the number of offsets that follow in the partition. Returns true if the caller must wait until the queue is no longer full,
-   * which leaves the rest of a burst of large records on the broker.
+   * `lag` is the number of offsets that follow in the partition. If all of them would fit, the queue may exceed its size. The caller then
+   * waits, which leaves the rest of a burst of large records on the broker.
    */
-  add(partition: number, records: readonly LogRecord[], lag: number): boolean {
-    if (records.length === 0) return false
+  add(partition: number, records: readonly LogRecord[], lag: number): void {
+    if (records.length === 0) return
     const burstRowsMax = this.#rate.add(records.length) ? 0 : this.#limits.burstRowsMax
     const capacity = Math.max(burstRowsMax, this.#limits.thinnedRowsMax)
     this.skipOldest(this.#records.length + records.length - capacity)
@@ -65,9 +61,8 @@ export class TailQueue {
       if (index < records.length - capacity) this.#noteSkipped(partition, record)
       else this.#push(partition, record)
     })
-    if (this.#records.length + lag <= burstRowsMax) return this.isFull
-    while (this.isFull && this.#records.length > 1) this.skipOldest(1)
-    return false
+    if (this.#records.length + lag <= burstRowsMax) return
+    while (this.#heldBytes > heldBytesMax && this.#records.length > 1) this.skipOldest(1)
   }
 
   /** Removes the records of the next item. The `skipped` ones arrived before them. */

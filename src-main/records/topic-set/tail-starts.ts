@@ -4,14 +4,16 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { ByPartition } from '../../../broker-core/kafka/model/by-partition.ts'
+import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { TopicPosition } from '../../contract/views/search.ts'
 import { toIsolationLevel } from '../reading/partition-source.ts'
+import { TopicReader } from '../reading/topic-reader.ts'
 import { listTopicsInSet } from './list-topics.ts'
 
 interface StartContext {
   readonly client: KafkaClient
-  readonly request: Pick<ParsedOf<'topicSet.tail'>, 'topics' | 'isolation' | 'muted' | 'from'>
+  readonly request: Pick<ParsedOf<'topicSet.tail'>, 'topics' | 'isolation' | 'muted' | 'from' | 'partitions' | 'isInSet'>
   readonly signal: AbortSignal
 }
 
@@ -26,8 +28,42 @@ export async function discoverTopics({ client, request, signal }: StartContext):
   return names
 }
 
-/** Includes the muted topics, so that a later tail doesn't mistake them for new ones. */
+export const isFollowed = ({ partitions }: Pick<StartContext['request'], 'partitions'>, partition: number): boolean =>
+  partitions?.includes(partition) ?? true
+
 export async function resolveTailStarts(context: StartContext): Promise<TopicPosition[]> {
+  const { request } = context
+  const starts = request.isInSet ? await resolveSetStarts(context) : [await resolveSingleStart(context)]
+  return starts.map(start => ({
+    ...start,
+    offsets: start.offsets?.map((offset, partition) => (isFollowed(request, partition) ? offset : null)) ?? null,
+  }))
+}
+
+/** Unlike a topic of a set, this one throws if it is missing, denied or entirely unreadable, or lacks a selected partition. */
+async function resolveSingleStart({ client, request, signal }: StartContext): Promise<TopicPosition> {
+  const [topic, ...others] = request.topics.kind === 'names' ? request.topics.names : []
+  if (topic === undefined || others.length > 0) throw badInput('a tail that is not in a set needs exactly one topic name')
+  const reader = new TopicReader(client, { topic, isolation: request.isolation })
+  const { wholeLogs, unreadable } = await reader.resolveStart({
+    partitions: request.partitions,
+    start: { kind: 'newest' },
+    signal,
+  })
+  const ends = new Map(wholeLogs.filter(it => !unreadable.has(it.partition)).map(it => [it.partition, it.endOffset]))
+  const earlier =
+    request.from === null ? undefined : (request.from.find(it => it.topic === topic) ?? { topicId: null, offsets: [] })
+  const { topicId, partitions } = await client.topic(topic, { signal })
+  const offsets = partitions.map(({ partition }) => {
+    const offset = earlier?.offsets ? earlier.offsets[partition] : null
+    // A partition that was added since the earlier tail is read from its beginning.
+    return offset === undefined ? 0 : (offset ?? ends.get(partition) ?? null)
+  })
+  return { topic, topicId: earlier?.topicId ?? topicId, offsets }
+}
+
+/** Includes the muted topics, so that a later tail doesn't mistake them for new ones. */
+async function resolveSetStarts(context: StartContext): Promise<TopicPosition[]> {
   const { client, request } = context
   const offsets = request.from === null ? null : []
   const starts = new Map<string, TopicPosition>()

@@ -1,24 +1,25 @@
-// The live view of a topic set. Its topics share one long poll per broker, and their matches are merged into one item every 100 ms.
+// A *tail* is the live view of one topic or a topic set. Its topics share one long poll per broker, and their matches are merged into one item every 100 ms.
+import type { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { pause } from '../../../broker-core/client/cancel.ts'
 import { computeFetchWaitMs, type Subscription } from '../../../broker-core/client/reading/tail-subscription.ts'
 import { toFailure } from '../../base/failures.ts'
-import { type Coverage, fullCoverage, type Gap, isFailedRead } from '../../contract/coverage.ts'
+import { type Coverage, fullCoverage, type Gap, isFailedRead, listGaps } from '../../contract/coverage.ts'
+import { compareTopicNames, inTopic } from '../../contract/topic-set.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import type { Explained, SetTailItem, TopicPosition } from '../../contract/views/search.ts'
 import { newDecoding } from '../../formats/decoders/decoding.ts'
 import { createGap, toCoverage } from '../../shared/gaps.ts'
+import { formatTermShare, listHintMessages } from '../../shared/query/explanation.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { toReadGap } from '../reading/partition-gaps.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import { createEventLoopPause } from '../search/event-loop-pause.ts'
 import { outlastsWorker } from '../../shared/resumable-tail.ts'
-import { createConnectionName, idleCheckMs } from '../search/tail-state.ts'
-import { byTime, describeLimits, formatNotices, sendIntervalMs } from '../search/tail.ts'
 import { combineSummaries, type SearchSummary } from '../search/topic-search.ts'
 import { forkSignal } from './selected-topics.ts'
 import { TailBacklog } from './tail-backlog.ts'
 import { discoverTopics, resolveTailStarts } from './tail-starts.ts'
-import { createTailSearch, type SetTailContext, TailedTopic } from './tailed-topic.ts'
+import { createTailSearch, sendIntervalMs, type SetTailContext, TailedTopic } from './tailed-topic.ts'
 
 /** Every item repeats the gaps, and one broker's failure can affect thousands of topics. */
 const gapsMax = 200
@@ -26,6 +27,13 @@ const gapsMax = 200
 const noticeIntervalPerTopicMs = 0.5
 /** The longest that sampling a topic's usual formats delays the rows of all topics. */
 const formatsTimeoutMs = 500
+/** How often the gaps are collected while nothing arrives, to notice a partition that has gone silent. */
+const idleCheckMs = 1_000
+/** These concern single partitions, and are only gaps. */
+const partitionErrors: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'THROTTLING_QUOTA_EXCEEDED'])
+
+/** Each tail has its own connections, because a long poll delays all later requests on the same connection. */
+let tailCount = 0
 
 export async function* tailTopicSet(context: SetTailContext): AsyncGenerator<SetTailItem, void> {
   const stop = new AbortController()
@@ -75,29 +83,42 @@ class SetTail {
     const { client, request, signal } = this.#context
     const muted = new Set(request.muted)
     let partitionCount = 0
+    tailCount += 1
+    const onError = (error: KafkaClientError) => {
+      const { message, retriable = false } = toFailure(error)
+      this.#failure = { kind: 'failure', message, retriable }
+    }
+    const onTopicError = (error: KafkaClientError) => {
+      if (!request.isInSet && !partitionErrors.has(error.code)) onError(error)
+    }
     const subscription: Subscription = {
       starts: starts.filter(it => !muted.has(it.topic)),
+      partitions: request.partitions,
       listTopics: async () => (await discoverTopics(this.#context)).filter(topic => !muted.has(topic)),
       onStart: (start, isRecreated) => {
         if (isRecreated) this.#noteRecreated(start)
         const topic = new TailedTopic(start, this.#context, this.#backlog)
         this.#topics.set(start.topic, topic)
-        partitionCount += start.offsets?.length ?? 0
-        topic.reader.expectResponses(start.offsets?.keys() ?? [], () => computeFetchWaitMs(partitionCount))
+        partitionCount += topic.partitions.length
+        topic.reader.expectResponses(topic.partitions, () => computeFetchWaitMs(partitionCount))
       },
       onTopicError: (topic, error) => {
         if (error === undefined) this.#topicErrors.delete(topic)
         else this.#topicErrors.set(topic, toReadGap(error, []))
+        if (error !== undefined) onTopicError(error)
       },
     }
     await TopicReader.followTopics(
       { client, isolation: request.isolation, findReader: topic => this.#topics.get(topic)?.reader },
-      { positions: [], subscription, connectionName: createConnectionName(), signal },
-      batches => this.#topics.get(batches.topic)?.receive(batches),
-      error => {
-        const { message, retriable = false } = toFailure(error)
-        this.#failure = { kind: 'failure', message, retriable }
+      {
+        positions: [],
+        subscription,
+        connectionName: `tail-${tailCount}`,
+        signal,
+        onUnreadable: (_, error) => onTopicError(error),
       },
+      batches => this.#topics.get(batches.topic)?.receive(batches),
+      onError,
     )
   }
 
@@ -166,11 +187,12 @@ class SetTail {
     const unlistedTopics = new Set<string>()
     const add = (topic: string, topicGaps: readonly Gap[]) => {
       for (const gap of topicGaps) {
-        if (gaps.length < gapsMax) gaps.push(createGap(gap.reason, { ...gap, topic }))
+        if (gaps.length < gapsMax)
+          gaps.push(createGap(gap.reason, { ...gap, ...inTopic(this.#context.request.isInSet ? topic : undefined) }))
         else unlistedTopics.add(topic)
       }
     }
-    for (const [name, count] of this.#skippedCounts) add(name, describeLimits(count, []))
+    for (const [name, count] of this.#skippedCounts) add(name, [describeSkipped(count)])
     for (const [name, gap] of this.#topicErrors) add(name, [gap])
     for (const [name, topic] of this.#topics)
       add(name, this.#topicErrors.has(name) ? topic.listGaps().filter(gap => !isFailedRead(gap)) : topic.listGaps())
@@ -180,3 +202,13 @@ class SetTail {
     return gaps
   }
 }
+
+const describeSkipped = (records: number): Gap =>
+  createGap('limit', { records, detail: `${plural(records, 'record')} arrived too fast to be shown` })
+
+/** Joins the warnings and hints that the user sees into one text, to detect when any of them changes. */
+const formatNotices = (coverage: Coverage, { explanation }: Explained): string =>
+  [...listGaps(coverage), ...listHintMessages(explanation), ...explanation.terms.map(formatTermShare)].join()
+
+const byTime = (a: RecordRow, b: RecordRow): number =>
+  a.timestampMs - b.timestampMs || compareTopicNames(a, b) || a.partition - b.partition || a.offset - b.offset

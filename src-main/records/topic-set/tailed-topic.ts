@@ -1,28 +1,34 @@
 import type { TailBatches } from '../../../broker-core/client/reading/topic-tail.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Gap } from '../../contract/coverage.ts'
+import { inTopic } from '../../contract/topic-set.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import type { TopicPosition } from '../../contract/views/search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { endOf, type LogRecord } from '../../formats/log-record.ts'
+import { createGap, formatPartitions } from '../../shared/gaps.ts'
 import type { MergedRecord } from '../reading/merge.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import type { EventLoopPause } from '../search/event-loop-pause.ts'
 import { createRegexTimeout } from '../search/filters/regex-timeout.ts'
-import { receiveBatches } from '../search/follow-topic.ts'
-import type { TailQueue } from '../search/tail-queue.ts'
+import { TailQueue } from '../search/tail-queue.ts'
 import { newTailState, type TailState } from '../search/tail-state.ts'
-import { createTailQueue, describeLimits, unlimitedTimeRange } from '../search/tail.ts'
 import { type SearchSummary, TopicSearch } from '../search/topic-search.ts'
 import type { TopicSetSource } from './selected-topics.ts'
 import type { TailBacklog } from './tail-backlog.ts'
+import { isFollowed } from './tail-starts.ts'
+
+export const sendIntervalMs = 100
 
 export interface SetTailContext extends TopicSetSource {
   readonly request: Omit<ParsedOf<'topicSet.tail'>, 'connection' | 'decoders'>
 }
 
-/** One topic in the tail of a set, with the same parts as the tail of a single topic. A recreated topic gets a new one. */
+/** One topic of a tail. A recreated topic gets a new one. */
 export class TailedTopic {
   readonly name: string
+  /** The partitions that are followed from the start. */
+  readonly partitions: readonly number[]
   readonly reader: TopicReader
   readonly queue: TailQueue
   readonly #context: SetTailContext
@@ -39,44 +45,59 @@ export class TailedTopic {
     const { client, request } = context
     this.name = start.topic
     this.reader = new TopicReader(client, { topic: start.topic, isolation: request.isolation })
-    this.queue = createTailQueue(request, client.env.clock)
+    const thinnedRowsMax = Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000))
+    this.queue = new TailQueue({ burstRowsMax: request.burstRowsMax, thinnedRowsMax }, client.env.clock)
     this.#context = context
     this.#backlog = backlog
     this.#start = start
-    this.#unreadableAtStart = start.offsets?.flatMap((offset, partition) => (offset === null ? [partition] : [])) ?? []
+    this.partitions = [...(start.offsets?.keys() ?? [])].filter(partition => isFollowed(request, partition))
+    this.#unreadableAtStart = this.partitions.filter(partition => start.offsets?.[partition] === null)
     this.#unstartedPartitions = new Set(this.#unreadableAtStart)
   }
 
-  async receive(batches: TailBatches): Promise<void> {
+  /** Searches the batches that have arrived for one partition, and queues the matches. */
+  async receive({ partition, batches, fromOffset, highWatermark }: TailBatches): Promise<void> {
+    const state = this.#getState()
     const backlog = this.#backlog
-    const ownState = this.#getState()
-    const state: TailState = {
-      ...ownState,
-      arrived: (...args) => {
-        ownState.arrived(...args)
-        backlog.noteChange(this)
-        return backlog.isFull
-      },
-      waitForRoom: signal => backlog.waitForRoom(signal),
+    this.#unstartedPartitions.delete(partition)
+    let nextOffset = fromOffset
+    const matches: LogRecord[] = []
+    // The search calls this after each group of records, and continues if it returns true.
+    const flush = () => {
+      state.arrived(partition, matches, nextOffset, highWatermark)
+      matches.length = 0
+      backlog.noteChange(this)
+      return backlog.isFull ? backlog.waitForRoom(this.#context.signal).then(() => true) : true
     }
-    const unstartedPartitions = this.#unstartedPartitions
-    if (batches.batches.length > 0)
-      return await receiveBatches(
-        { search: this.#getSearch().search, state, unstartedPartitions, signal: this.#context.signal },
-        batches,
-      )
-    unstartedPartitions.delete(batches.partition)
-    state.arrived(batches.partition, [], batches.fromOffset, batches.highWatermark)
+    const lastBatch = batches.at(-1)
+    if (lastBatch !== undefined) {
+      const { search } = this.#getSearch()
+      // The topic may have been empty when the filter last checked its usual formats.
+      search.filter.refreshFormats()
+      const chunk = { partition, from: fromOffset, to: Number.POSITIVE_INFINITY, batches, bytes: 0 }
+      await search.read(chunk, {
+        found(record) {
+          matches.push(record)
+          nextOffset = endOf(record)
+        },
+        // Records may have been shown while their transaction was open.
+        onTransactionMarker: ({ header, outcome }) =>
+          state.ended(partition, header.producerId, outcome === 'aborted' ? 'aborted' : null),
+        flush,
+      })
+      nextOffset = lastBatch.lastOffset + 1
+    }
+    await flush()
   }
 
   take(rowsMax: number) {
     const { shown, seen, skipped, settled, partitions, next } = this.#getState().take(rowsMax)
     const offsets = [...(this.#start.offsets ?? [])]
     for (const [index, partition] of partitions.entries()) {
-      while (offsets.length < partition) offsets.push(0)
+      while (offsets.length < partition) offsets.push(isFollowed(this.#context.request, offsets.length) ? 0 : null)
       offsets[partition] = next[index] ?? 0
     }
-    const addTopic = <Value>(value: Value) => ({ topic: this.name, ...value })
+    const addTopic = <Value>(value: Value) => ({ ...inTopic(this.#context.request.isInSet ? this.name : undefined), ...value })
     return { shown, seen, skipped: skipped.map(addTopic), settled: settled.map(addTopic), position: { ...this.#start, offsets } }
   }
 
@@ -104,16 +125,16 @@ export class TailedTopic {
 
   listGaps(): readonly Gap[] {
     const startedLate = this.#unreadableAtStart.filter(partition => !this.#unstartedPartitions.has(partition))
-    return this.reader.coverage(this.#search?.search.gaps() ?? [], describeLimits(0, startedLate)).gaps
+    const lateGaps = startedLate.length === 0 ? [] : [describeLateStart(startedLate)]
+    return this.reader.coverage(this.#search?.search.gaps() ?? [], lateGaps).gaps
   }
 
   summarize(): SearchSummary | undefined {
     return this.#search?.summarize({ isDone: false })
   }
 
-  /** The state knows only the partitions that have advanced since the start. */
   #getState(): TailState {
-    return (this.#state ??= newTailState([], [], this.queue))
+    return (this.#state ??= newTailState(this.queue))
   }
 
   #getSearch(): TopicSearch {
@@ -122,8 +143,14 @@ export class TailedTopic {
   }
 }
 
+function describeLateStart(partitions: readonly number[]): Gap {
+  const detail = `records that arrived in ${formatPartitions(partitions)} before the leader responded are not shown`
+  return createGap('limit', { partitions, detail })
+}
+
 /** Throws BAD_INPUT for an invalid filter or field. */
 export function createTailSearch(topic: string, decoding: Decoding, { client, request, signal }: SetTailContext): TopicSearch {
-  const selection = { ...request, ...unlimitedTimeRange, topic, partitions: null }
-  return new TopicSearch(selection, { client, signal, decoding }, { ...request, isInSet: true })
+  // Every record that arrives is searched, whatever its timestamp.
+  const selection = { ...request, start: { kind: 'oldest' } as const, untilMs: null, topic, partitions: null }
+  return new TopicSearch(selection, { client, signal, decoding }, request)
 }

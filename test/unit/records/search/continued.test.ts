@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { tailRecords } from '../../../../src-main/contract/calls/search.ts'
 import type { ParsedOf } from '../../../../src-main/contract/contract.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import type { ScanProgress, TailItem } from '../../../../src-main/contract/views/search.ts'
+import type { ScanProgress, SetTailItem, TailItem } from '../../../../src-main/contract/views/search.ts'
 import { createResumableScan } from '../../../../src-main/records/search/resumable-streams.ts'
-import { createResumableTail } from '../../../../src-main/shared/resumable-tail.ts'
+import { tailOneTopic } from '../../../../src-main/records/topic-set/tail-one-topic.ts'
+import { createResumableSetTail } from '../../../../src-main/shared/resumable-tail.ts'
 
 const row = (offset: number) => ({ partition: 0, offset }) as RecordRow
 const hits = (...offsets: number[]) => ({ kind: 'hits', rows: offsets.map(row) }) as const
@@ -86,8 +88,10 @@ describe('a scan that is resumed by another worker', () => {
   })
 })
 
-describe('a live tail that is resumed by another worker', () => {
-  const rows = (next: number, seenTotal: number): TailItem => ({
+describe('a live tail', () => {
+  const at = (...offsets: (number | null)[]) => [{ topic: 't', topicId: null, offsets }]
+  const ready = (...offsets: (number | null)[]): SetTailItem => ({ kind: 'ready', from: at(...offsets) })
+  const rows = (next: ReturnType<typeof at>, seenTotal = 1): Extract<SetTailItem, { kind: 'rows' }> => ({
     kind: 'rows',
     rows: [],
     settled: [],
@@ -95,31 +99,48 @@ describe('a live tail that is resumed by another worker', () => {
     explanation: { terms: [], hints: [] },
     seen: 1,
     seenTotal,
-    next: [next],
+    next,
     heldBytes: 0,
     skipped: [],
   })
+  async function adapt(input: object, items: readonly SetTailItem[]) {
+    let from: unknown
+    async function* tailSet(request: ParsedOf<'topicSet.tail'>) {
+      from = request.from
+      yield* items
+    }
+    const adapted: TailItem[] = []
+    for await (const item of tailOneTopic(tailRecords.parse({ connection: 'any', topic: 't', ...input }), tailSet))
+      adapted.push(item)
+    return { from, items: adapted.map(item => (item.kind === 'rows' ? item.next : item)) }
+  }
 
-  it('starts once, resumes where it stopped, and counts everything', () => {
-    const tail = createResumableTail()
+  it('is resumed by another worker where it stopped, and counts everything', () => {
+    const tail = createResumableSetTail()
     expect(tail.from()).toBeNull()
-    const ready: TailItem = { kind: 'ready', partitions: [0], from: [40] }
-    expect(tail.take(ready)).toEqual(ready)
-    expect(tail.from()).toEqual([40])
-    expect(tail.take(ready)).toBeUndefined()
-    expect(tail.take(rows(43, 3))).toEqual(rows(43, 3))
-    expect(tail.from()).toEqual([43])
-    expect(tail.take(rows(45, 2))).toEqual(rows(45, 5))
-    expect(tail.take({ ...rows(45, 2), ...missing })).toMatchObject({ fieldHints: [] })
+    tail.take(ready(40))
+    expect(tail.from()).toEqual(at(40))
+    expect(tail.take(rows(at(43), 3))).toEqual(rows(at(43), 3))
+    expect(tail.from()).toEqual(at(43))
+    expect(tail.take(rows(at(45), 2))).toEqual(rows(at(45), 5))
+    expect(tail.take({ ...rows(at(45), 2), ...missing })).toMatchObject({ fieldHints: [] })
   })
-})
 
-it('reports new partitions before their rows, and the next worker continues in all of them', () => {
-  const tail = createResumableTail()
-  const ready = (...from: readonly number[]): TailItem => ({ kind: 'ready', partitions: from.map((_, index) => index), from })
-  tail.take(ready(5))
-  expect(tail.take(ready(5, 0))).toEqual(ready(5, 0))
-  expect(tail.from()).toEqual([5, 0])
-  expect(tail.take(ready(5, 0))).toBeUndefined()
-  expect(tail.take(ready(5, 0, 0))).toEqual(ready(5, 0, 0))
+  it('of one topic starts once, and reports new partitions before their rows', async () => {
+    const { items } = await adapt({}, [ready(5), ready(5), rows([]), rows(at(6, 2)), ready(6, 2), ready(6, 2, 0)])
+    expect(items).toEqual([
+      { kind: 'ready', partitions: [0], from: [5] },
+      [5],
+      { kind: 'ready', partitions: [0, 1], from: [5, 0] },
+      [6, 2],
+      { kind: 'ready', partitions: [0, 1, 2], from: [6, 2, 0] },
+    ])
+  })
+
+  it('of one topic has offsets for only the selected partitions', async () => {
+    expect(await adapt({ partitions: [3, 1], from: [7] }, [ready(null, 7, null, 0), rows(at(null, 8, null, 0))])).toEqual({
+      from: at(null, 7, null, 0),
+      items: [{ kind: 'ready', partitions: [1, 3], from: [7, 0] }, [8, 0]],
+    })
+  })
 })

@@ -2,17 +2,15 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { RequestOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import type { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.ts'
-import { TopicReader } from '../../../../src-main/records/reading/topic-reader.ts'
-import { createSearch } from '../../../../src-main/records/search/record-selection.ts'
-import { TailQueue } from '../../../../src-main/records/search/tail-queue.ts'
-import { newTailState } from '../../../../src-main/records/search/tail-state.ts'
-import { followTopic } from '../../../../src-main/records/search/follow-topic.ts'
+import { topicSetCalls } from '../../../../src-main/contract/calls/topic-set.ts'
+import type { SetTailItem } from '../../../../src-main/contract/views/search.ts'
+import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import { tailTopicSet } from '../../../../src-main/records/topic-set/tail-topic-set.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 import { soon } from '../../client/soon.ts'
 import { env } from '../../../helpers/system/loopback.ts'
 import { listGaps } from '../../../../src-main/contract/coverage.ts'
-import type { Isolation } from '../../../../src-main/records/reading/partition-source.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient
@@ -25,36 +23,41 @@ beforeEach(async () => {
 })
 afterEach(() => client.close())
 
-/** Follows both partitions from these offsets. `seen` has the `partition/offset` of each received record. */
-function following(anchor: readonly number[], isolation: Isolation = 'read-committed', unstarted: readonly number[] = []) {
-  const state = newTailState([0, 1], anchor, new TailQueue({ burstRowsMax: 1_000, thinnedRowsMax: 20 }, env.clock))
+/** Follows the topic from these offsets. `look` returns the `partition/offset` of each received record. */
+function following(offsets: readonly (number | null)[], input: object = {}) {
   const stop = new AbortController()
-  const topic = { topic: 't', isolation }
-  const reader = new TopicReader(client, topic)
-  const search = createSearch({ ...topic, partitions: null, start: { kind: 'oldest' }, untilMs: null }, { client }, [])
-  const done = followTopic({
-    reader,
-    search,
-    state,
-    unstartedPartitions: new Set(unstarted),
-    followsNewPartitions: true,
-    signal: stop.signal,
+  const request = topicSetCalls['topicSet.tail'].input.parse({
+    connection: 'any',
+    topics: { kind: 'names', names: ['t'] },
+    from: [{ topic: 't', topicId: null, offsets }],
+    isInSet: false,
+    burstRowsMax: 1_000,
+    ...input,
   })
-  const seen: string[] = []
+  const createDecoding = (topic: string) => newDecoding({ topic, key: 'auto', value: 'auto' })
+  const items: SetTailItem[] = []
+  async function collect(): Promise<void> {
+    for await (const item of tailTopicSet({ client, request, signal: stop.signal, createDecoding })) items.push(item)
+  }
+  const done = collect()
   onTestFinished(async () => {
     stop.abort()
-    await done
+    await Promise.allSettled([done])
   })
-  const look = () => {
-    const { shown, settled } = state.take()
-    for (const { partition, record } of shown)
-      seen.push([`${partition}/${record.offset}`, record.damage && 'damaged', record.transaction].filter(Boolean).join(' '))
-    for (const { partition, offset, transaction } of settled)
-      seen.push(`${partition}/${offset} then ${transaction ?? 'committed'}`)
-    return seen.toSorted()
-  }
-  return { state, look, gaps: () => listGaps(reader.coverage()) }
+  const rowItems = () => items.filter(item => item.kind === 'rows')
+  const look = () =>
+    rowItems()
+      .flatMap(({ rows, settled }) => [
+        ...rows.map(row =>
+          [`${row.partition}/${row.offset}`, row.damage && 'damaged', row.transaction].filter(Boolean).join(' '),
+        ),
+        ...settled.map(({ partition, offset, transaction }) => `${partition}/${offset} then ${transaction ?? 'committed'}`),
+      ])
+      .sort()
+  return { items, done, look, gaps: () => listGaps(rowItems().at(-1)?.coverage ?? { gaps: [] }) }
 }
+
+const uncommitted = { isolation: 'read-uncommitted' }
 
 const offsetsAskedFor = (partition: number) =>
   cluster.heard
@@ -82,11 +85,11 @@ describe('a live tail', () => {
   it('names a partition without a leader, until it responds', async () => {
     ScriptedLog.serveAll(cluster, [logOf('a'), logOf('a')])
     cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [-1] })
-    const { look, gaps } = following([0, 0])
+    const { look, gaps } = following([0, 0], { isInSet: true })
     await soon(look).toEqual(['0/0'])
-    expect(gaps()).toEqual(['partition 1 could not be read: it has no leader now'])
+    await soon(gaps).toEqual(['in t, partition 1 could not be read: it has no leader now'])
     cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [1] })
-    await client.refresh(['t'])
+    skippedMs = 3_000
     await soon(look).toEqual(['0/0', '1/0'])
     expect(gaps()).toEqual([])
   })
@@ -94,7 +97,7 @@ describe('a live tail', () => {
   it('does not show old records as new if the end of their partition was unknown', async () => {
     const old = logOf('a', 'b')
     ScriptedLog.serveAll(cluster, [old, logOf()])
-    const { look } = following([0, 0], 'read-committed', [0])
+    const { look } = following([null, 0], { isInSet: true })
     await soon(() => offsetsAskedFor(0)).toContain(2)
     old.append(['new'])
     await soon(look).toEqual(['0/2'])
@@ -104,7 +107,7 @@ describe('a live tail', () => {
     const log = logOf()
     for (const producerId of [7, 8]) log.append(['a'], { transactional: true, producerId, producerEpoch: 0, baseSequence: 0 })
     ScriptedLog.serveAll(cluster, [log, logOf()])
-    const { look } = following([0, 0], 'read-uncommitted')
+    const { look } = following([0, 0], uncommitted)
     await soon(look).toEqual(['0/0 open', '0/1 open'])
     log.end(7, false)
     log.end(8, true)
@@ -117,7 +120,7 @@ describe('a live tail', () => {
     log.append(['x'.repeat(1_100_000)])
     log.end(7, false)
     ScriptedLog.serveAll(cluster, [log, logOf()])
-    await soon(following([0, 0], 'read-uncommitted').look).toEqual(['0/0 aborted', '0/1'])
+    await soon(following([0, 0], uncommitted).look).toEqual(['0/0 aborted', '0/1'])
   })
 
   it('continues at the end of a truncated log, without reading it again', async () => {
@@ -133,11 +136,11 @@ describe('a live tail', () => {
     const damaged = logOf('a', 'b')
     damaged.batches[0]?.set([9], 60)
     ScriptedLog.serveAll(cluster, [damaged, logOf('a')])
-    const { look, state } = following([0, 0])
+    const { look, items } = following([0, 0])
     await soon(look).toEqual(['0/0 damaged', '0/1', '1/0'])
     damaged.append(['c'])
     await soon(look).toEqual(['0/0 damaged', '0/1', '0/2', '1/0'])
-    expect(state.takeFailure()).toBeUndefined()
+    expect(items.filter(item => item.kind === 'failure')).toEqual([])
   })
 
   it('follows new partitions of the topic from their beginning', async () => {
@@ -147,9 +150,36 @@ describe('a live tail', () => {
     await soon(look).toEqual(['0/0', '1/0'])
     logs.push(logOf('first', 'second'))
     cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [1, 1] })
-    // The tail checks for new partitions every three seconds.
     skippedMs = 3_000
     await soon(look).toEqual(['0/0', '1/0', '2/0', '2/1'])
+  })
+
+  it('fetches only the selected partitions, and names no topic outside a set', async () => {
+    ScriptedLog.serveAll(cluster, [logOf('a'), logOf('a')])
+    const { look, items } = following([0, 0], { partitions: [1], filter: { kind: 'text', text: 'a' } })
+    await soon(look).toEqual(['1/0'])
+    expect(offsetsAskedFor(0)).toEqual([])
+    expect(items[0]).toMatchObject({ from: [{ offsets: [null, 0] }] })
+    const item = items.filter(it => it.kind === 'rows').find(it => it.seen > 0)
+    expect(item).toMatchObject({ next: [{ offsets: [null, 1] }], coverage: { gaps: [] } })
+    expect(JSON.stringify(item?.rows)).not.toMatch(/"topic"|matchedFields/)
+  })
+
+  it('fails for a single topic that is missing, or that lacks a selected partition', async () => {
+    await expect(following([], { partitions: [2] }).done).rejects.toThrow('there is no partition 2')
+    const topics = { kind: 'names', names: ['missing'] }
+    await expect(following([], { topics }).done).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  })
+
+  it('reports a failure and a gap once its single topic is deleted', async () => {
+    ScriptedLog.serveAll(cluster, [logOf('a'), logOf()])
+    const { look, items, gaps } = following([0, 0])
+    await soon(look).toEqual(['0/0'])
+    cluster.topics.delete('t')
+    skippedMs = 3_000
+    await soon(() => items.map(item => item.kind)).toContain('failure')
+    skippedMs = 4_000
+    await soon(gaps).toEqual([expect.stringMatching(/^(?!in t).*has been deleted/)])
   })
 
   it('follows a recreated topic from its beginning', async () => {

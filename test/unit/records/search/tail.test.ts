@@ -21,20 +21,20 @@ const createQueue = (thinnedRowsMax: number, burstRowsMax = 0, time = new Manual
   new TailQueue({ thinnedRowsMax, burstRowsMax }, time)
 
 it('without bursts, a tail counts all records and keeps the newest as copies', () => {
-  const state = newTailState([0], [100], createQueue(3))
+  const state = newTailState(createQueue(3))
   const answer = new Uint8Array(1_000_000)
   for (let offset = 100; offset < 200; offset += 1)
     state.arrived(0, [record(offset, answer.subarray(offset, offset + 10))], offset + 1, offset + 1)
   const taken = state.take()
-  expect(taken).toMatchObject({ seen: 100, seenTotal: 100, next: [200], heldBytes: 30 })
+  expect(taken).toMatchObject({ seen: 100, next: [200], heldBytes: 30 })
   expect(taken.shown.map(it => it.record.offset)).toEqual([197, 198, 199])
   expect(taken.shown.every(it => it.record.value?.buffer.byteLength === 10)).toBe(true)
   state.arrived(0, [record(200, answer.subarray(0, 1))], 201, 201)
-  expect(state.take()).toMatchObject({ seen: 1, seenTotal: 101, heldBytes: 1 })
+  expect(state.take()).toMatchObject({ seen: 1, heldBytes: 1 })
 })
 
 it('keeps at most 64 MiB until they are taken, but always the newest record', () => {
-  const state = newTailState([0], [0], createQueue(1_000))
+  const state = newTailState(createQueue(1_000))
   const half = 32 * 1_048_576
   for (const [offset, size] of [1, 1, 1, half, half].entries())
     state.arrived(0, [record(offset, new Uint8Array(size))], offset + 1, offset + 1)
@@ -43,27 +43,14 @@ it('keeps at most 64 MiB until they are taken, but always the newest record', ()
   expect(state.take().shown.map(it => it.record.offset)).toEqual([5])
 })
 
-it('waiting for the next record leaves no listener on the signal', async () => {
-  const state = newTailState([0], [0], createQueue(1))
-  const abort = new AbortController()
-  const removed: string[] = []
-  const remove = abort.signal.removeEventListener.bind(abort.signal)
-  abort.signal.removeEventListener = (type: string, ...rest: unknown[]) => {
-    removed.push(type)
-    remove(type, rest[0] as EventListener)
-  }
-  const changed = state.changed(abort.signal)
-  state.arrived(0, [record(0, new Uint8Array(1))], 1, 1)
-  await changed
-  expect(removed).toEqual(['abort'])
-})
-
 /** Feeds a tail, and checks each item against a plain list of the matches of each partition. Only even offsets match. */
 function startModel(burstRowsMax = 10_000, thinnedRowsMax = 20) {
   const time = new ManualTime()
-  const state = newTailState([0, 1], [0, 0], createQueue(thinnedRowsMax, burstRowsMax, time))
+  const state = newTailState(createQueue(thinnedRowsMax, burstRowsMax, time))
   const logs = [0, 1].map(partition => ({ partition, end: 0, unreported: [] as number[] }))
   let producedCount = 0
+  let seenTotal = 0
+  for (const { partition } of logs) state.arrived(partition, [], 0, 0)
   function produce(partition: number, count: number): void {
     const log = logs[partition] as (typeof logs)[number]
     const records = Array.from({ length: count }, (_, index) => record(log.end + 2 * index, null))
@@ -75,7 +62,8 @@ function startModel(burstRowsMax = 10_000, thinnedRowsMax = 20) {
   /** Returns the number of shown records. */
   function tick(): number {
     time.advanceSync(100)
-    const { shown, skipped, next, seenTotal } = state.take()
+    const { shown, skipped, next, seen } = state.take()
+    seenTotal += seen
     let waitingCount = 0
     for (const { partition, end, unreported } of logs) {
       const { fromOffset = 0, toOffset = 0 } = skipped.find(it => it.partition === partition) ?? {}
@@ -131,21 +119,28 @@ it('either shows each match or reports its offset as skipped, however rarely ite
 })
 
 it('holds up a burst of large records, and skips them only if more are waiting than the list holds', async () => {
-  const state = newTailState([0], [0], createQueue(1, 10))
+  const topic = { queue: createQueue(1, 10) }
+  const backlog = new TailBacklog()
+  const state = newTailState(topic.queue)
+  const take = () => backlog.takeEach(() => state.take())[0]
   // Header names count towards the size, but are not copied.
   const headers = [{ name: 'x'.repeat(33 * 1_048_576), value: null }]
-  const add = (offset: number, end: number) => state.arrived(0, [{ ...record(offset, null), headers }], offset + 1, end)
+  const add = (offset: number, end: number) => {
+    state.arrived(0, [{ ...record(offset, null), headers }], offset + 1, end)
+    backlog.noteChange(topic)
+    return backlog.isFull
+  }
   expect([add(0, 10), add(1, 10)]).toEqual([false, true])
-  await expect(state.waitForRoom(AbortSignal.abort())).rejects.toThrow('aborted')
-  const room = state.waitForRoom(new AbortController().signal)
-  expect(state.take()).toMatchObject({ seen: 2, skipped: [] })
+  await expect(backlog.waitForRoom(AbortSignal.abort())).rejects.toThrow('aborted')
+  const room = backlog.waitForRoom(new AbortController().signal)
+  expect(take()).toMatchObject({ seen: 2, skipped: [] })
   await room
   expect([add(2, 13), add(3, 13)]).toEqual([false, false])
-  expect(state.take()).toMatchObject({ seen: 2, skipped: [{ partition: 0, fromOffset: 2, toOffset: 3 }] })
+  expect(take()).toMatchObject({ seen: 2, skipped: [{ partition: 0, fromOffset: 2, toOffset: 3 }] })
 })
 
 it('gives the outcome of a transaction to its sent and its waiting records', () => {
-  const state = newTailState([0], [0], createQueue(1, 10_000))
+  const state = newTailState(createQueue(1, 10_000))
   const batch = { baseOffset: 0, leaderEpoch: 0, producerEpoch: 0, baseSequence: 0, compression: 'none' } as const
   const records = Array.from(
     { length: 1_002 },
