@@ -41,6 +41,10 @@ export interface MessagesShown {
   readonly search?: string
   /** The filters that were chosen among the top values of fields, as JSON. */
   readonly where?: string
+  /** `'on'` or `'off'`. By default, Live is on only for the start `live`. */
+  readonly live?: string
+  /** The muted topics of a set, separated by commas. */
+  readonly muted?: string
   /** The name of a saved view whose columns, order and decoders apply. */
   readonly layout?: string
   /** The name of a saved view to open. It replaces all other state. */
@@ -200,6 +204,8 @@ const messagesTextFields = [
   'typed',
   'search',
   'where',
+  'live',
+  'muted',
   'layout',
   'view',
   'selected',

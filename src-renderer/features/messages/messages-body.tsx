@@ -14,7 +14,8 @@ import { type SelectedRows, useRowSelection } from './grid/use-row-selection.ts'
 import { isRecordLine } from './grid/list-lines.ts'
 import { useListLines } from './grid/result-ends.tsx'
 import { NoteLine } from './grid/note-line.tsx'
-import { useSkippedDividers } from './live/skipped-records.tsx'
+import { useLiveDividers } from './live/live-dividers.tsx'
+import { OpenEndContext } from './live/use-live.ts'
 import { NoRows } from './no-rows.tsx'
 import { rowMenu } from './row-menu/row-menu.ts'
 import { rowKey, type RowPosition } from './reading/row-window.ts'
@@ -41,9 +42,9 @@ import { inspectorTabField } from '../../common/records/inspector-tab.ts'
 import { useFieldHandle } from '../../tab-state/tab-state.ts'
 
 /**
- * The table of the Messages view, with its banners and footer. Its rows come from one of three sources:
+ * The table of the Messages view, with its banners and footer. Its stored rows come from one of two sources:
  * - `pager` reads the topic page by page, while `isPaging` is true. `pager.window` is the part of the topic that is loaded.
- * - `scan` is a submitted search, and `live` streams new records. Each is null while it is not in use.
+ * - `scan` is a submitted search, or null.
  * A query that is typed but not yet submitted only filters the loaded rows. `context` says which topic is read, and from which `start`.
  * A list that starts at the newest record is "following": it stays at that end until the user scrolls away.
  */
@@ -59,6 +60,11 @@ interface MessagesBodyProps {
 
 export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
   const { context, loadedRows, formats, fields, highlight, pager, isPaging, live, searching: queryBox } = unsortedMessages
+  const { reading, liveStart, isCleared } = unsortedMessages
+  const openEnd = useMemo(
+    () => liveStart && { isLive: reading.isLive, readAgain: () => reading.change({}) },
+    [liveStart, reading],
+  )
   // The columns must fit the earlier records too. For example, their times may need a date.
   const earlierRows = unsortedMessages.earlier?.pager?.window.rows
   const drawnRows = useMemo(
@@ -66,7 +72,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
     [loadedRows, earlierRows],
   )
   const isSet = 'topics' in context
-  const hasWaits = isSet && (queryBox.scan !== null || live !== null)
+  const hasWaits = isSet && (queryBox.scan !== null || isCleared)
   const waits = useMemo(() => measureWaits(hasWaits ? unsortedMessages.rows : []), [hasWaits, unsortedMessages.rows])
   const columns = useMessageColumns({
     context,
@@ -102,7 +108,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
     <WaitsContext value={waits}>
       {!isSet && <FormatHints connection={context.connection} topic={context.topic} rows={loadedRows} />}
       <FieldFilterBar searching={messages.searching} />
-      {isSet && live !== null && <LiveTopics live={live} />}
+      {isSet && <LiveTopics messages={messages} />}
       <NoteLine messages={messages} />
       {isSet && queryBox.scan !== null && <SetSearchNotes messages={messages} scan={queryBox.scan} waits={waits} />}
       {order.isByColumn && hasMoreRows(messages) && <Banner tone="info">{texts.grid.partlySorted(loadedRows.length)}</Banner>}
@@ -122,7 +128,9 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
           onClose={() => setRecordsToCopy(undefined)}
         />
       )}
-      <MessagesFoot messages={messages} columns={columns} selection={selection} order={order} onCopyLink={onCopyLink} />
+      <OpenEndContext value={openEnd}>
+        <MessagesFoot messages={messages} columns={columns} selection={selection} order={order} onCopyLink={onCopyLink} />
+      </OpenEndContext>
     </WaitsContext>
   )
 }
@@ -149,7 +157,7 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
   const readOnlyReason = useReadOnlyReason(context.connection)
   const inspectorTab = useFieldHandle(inspectorTabField, 'messages')
   const markedKeys = useComparedKeys(context)
-  const listLines = useListLines(messages, order, useSkippedDividers(messages, order))
+  const listLines = useListLines(messages, order, useLiveDividers(messages, order))
   const { gridKey, scrollProps, rememberSelected } = useGridScrolling({ ...messages, ...listLines }, order)
   const { rowFields } = columns
   const complete = (previews: readonly RecordRow[]) => loadFullRows(previews, rowReader(context, rowFields))
@@ -204,7 +212,7 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
           },
           onSearch: query => {
             messages.searching.submit(query)
-            if (messages.live !== null) messages.startAt('newest')
+            if (messages.isCleared) messages.startAt('newest')
           },
           // A copy has one source topic.
           ...(selection.records.every(it => it.topic === row.topic) && { onCopyTo: () => onCopyTo(row) }),

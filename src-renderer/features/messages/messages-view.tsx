@@ -56,9 +56,7 @@ function Visit(props: MessagesViewProps) {
 
 function OpenedMessages({ list: listState, changeList, ...props }: MessagesViewProps & ListProps) {
   const messages = useMessages(props, { list: listState, changeList })
-  // The rows come from one of three sources: `scan` is a submitted search, `live` streams new records, and `pager` reads the topic page
-  // by page. `scan` and `live` are null while they are not in use.
-  const { scan, live, pager, isPaging } = messages
+  const { scan, pager, isPaging } = messages
   // `reading.choice` is what the user has chosen to read, such as the last hour. `readContext` has the resulting read settings.
   const { reading, context: readContext } = messages
   // The list reports which columns it shows, because the toolbar's menus need them.
@@ -77,7 +75,7 @@ function OpenedMessages({ list: listState, changeList, ...props }: MessagesViewP
       context={readContext}
       search={messages.searching.scan?.state}
       isActiveTab={isActiveTab}
-      isLive={live !== null}
+      isCleared={messages.isCleared}
       hasSidePanel={messages.inspected !== null || stats.isShown}
       isLoadingRows={'topics' in readContext ? scan?.isRunning === true : isPaging && pager.isLoading}
       readRange={chosenTimeRange}
@@ -162,7 +160,7 @@ interface ToolbarProps {
 }
 
 function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle }, onArrowDown }: ToolbarProps) {
-  const { reading, formats, live, startAt } = messages
+  const { reading, formats } = messages
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
       <PositionMenu
@@ -178,7 +176,7 @@ function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle 
       <IconButton ref={buttonRef} label={statsTexts.name} tone="plain" isPressed={isShown} onClick={toggle}>
         <ChartBar aria-hidden />
       </IconButton>
-      <Button isPressed={live !== null} onClick={() => startAt(live === null ? 'live' : 'newest')}>
+      <Button isPressed={reading.isLive} onClick={() => reading.setLive(!reading.isLive)}>
         <Play aria-hidden /> {texts.toolbar.live}
       </Button>
     </div>

@@ -17,21 +17,22 @@ import type { Messages } from './use-messages.ts'
 const words = texts.empty
 
 /**
- * Explains why the table of messages is empty, and offers the next step. The rows come from one of three sources: `live` while new
- * records are tailed, `scan` during a search of the topic, and otherwise `pager`, which loads them page by page.
+ * Explains why the table of messages is empty, and offers the next step. The stored rows come from `scan` during a search of the
+ * topic, and otherwise from `pager`, which loads them page by page.
  */
 export function NoRows(props: Messages) {
-  const { pager, live, scan, loadedRows, context, reading } = props
-  const isLoading = live === null && (scan === null ? pager.isLoading || pager.session === null : scan.isRunning)
+  const { pager, live, scan, loadedRows, context, reading, isCleared } = props
+  const isLoading = !isCleared && (scan === null ? pager.isLoading || pager.session === null : scan.isRunning)
   useReportListStatus('isEmpty', loadedRows.length === 0 && !isLoading)
   if (reading.planFailure !== undefined) return <FailureState failure={reading.planFailure} onRetry={() => reading.change({})} />
   // Rows are loaded, but the text in the query box filters all of them out, or the filter is still running.
   if (loadedRows.length > 0)
     return props.matching.state === 'done' ? <NoFilterMatches {...props} /> : <EmptyState title={words.filtering} />
-  const hasSearchOrLiveFailed = live === null ? scan?.hasFailed === true : live.buffer.problem !== null
+  const hasSearchOrLiveFailed = scan?.hasFailed === true || (live !== null && live.received.problem !== null)
   if (hasSearchOrLiveFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
-  if (live !== null)
-    return <EmptyState title={live.buffer.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
+  if (live !== null && !isLoading && pager.failure === null)
+    return <EmptyState title={live.received.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
+  if (isCleared) return <EmptyState title={words.cleared} />
   if (scan !== null) return <NoSearchMatches scan={scan} />
   if (pager.failure !== null) return <FailureState failure={pager.failure} onRetry={pager.retry} />
   // The pager's session is its open reader of the topic in the main process.
@@ -65,11 +66,11 @@ function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResu
   )
 }
 
-function NoFilterMatches({ context, loadedRows, live, startAt, searching: { search, setSearch, submit } }: Messages) {
-  // Runs the typed filter as a search of the topic. That ends the live view.
+function NoFilterMatches({ context, loadedRows, isCleared, startAt, searching: { search, setSearch, submit } }: Messages) {
+  // Runs the typed filter as a search of the topic. A cleared list would find nothing more.
   const searchTopic = () => {
     submit(search.draft)
-    if (live !== null) startAt('newest')
+    if (isCleared) startAt('newest')
   }
   const actions = (
     <>

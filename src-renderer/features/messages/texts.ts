@@ -8,7 +8,7 @@ export const texts = {
     starts: {
       newest: 'Newest first',
       oldest: 'Oldest first',
-      live: 'Live',
+      live: 'New records',
       offset: 'At offset',
       time: 'At time',
       between: 'Between two times',
@@ -62,13 +62,19 @@ export const texts = {
     starting: 'starting…',
     running: 'live',
     interrupted: 'interrupted',
-    previewsOnly: 'only the start of long values is searched; press Enter to search new records in full',
+    previewsOnly: 'only the start of long values is searched; press Enter to search them in full',
     paused: (waiting: number) => `paused · ${formatCount(waiting)} new`,
     received: (records: number) => `${formatCount(records)} received`,
     listed: (rows: number) => `${formatCount(rows)} listed`,
     unlisted: (missing: number, received: number) =>
-      `The list lacks ${formatCount(missing)} of the ${formatCount(received)} records that Live has received. Use Export to get all of them.`,
+      `The list lacks ${formatCount(missing)} of the ${formatCount(received)} records that Live has received.`,
     skipped: (records: number) => `${plural(records, 'record')} skipped`,
+    notSearched: (offsets: number) => `Up to ${plural(offsets, 'record')} not searched`,
+    dropped: 'Earlier new records no longer fit into the list',
+    gapNotSearched: 'The records between these rows have not been searched',
+    gapNotLoaded: 'The records between these rows have not been loaded',
+    gapOutsideRange: 'The records between the end of the range and the start of Live are not listed',
+    loadMore: 'Continue',
     open: 'Open',
     openHint: 'Open these records in a new tab',
     openAll: 'Open the whole range',
@@ -138,6 +144,7 @@ export const texts = {
   /** Why there is no row. */
   empty: {
     live: 'Waiting for new records',
+    cleared: 'No new records are listed',
     liveStarting: 'Starting…',
     liveHint: 'New records appear here as they are produced.',
     searching: 'Nothing found yet',

@@ -1,7 +1,7 @@
 // Decides how the table of the Messages view scrolls: where it opens, whether it stays at its end, and what scrolling loads.
-// This depends on the source of the rows, which is one of three:
+// This depends on the source of the stored rows, and on whether `live` is adding an open end to them:
 // - `pager` reads the topic page by page, while `isPaging` is true. `pager.window` is the part of the topic that is loaded.
-// - `scan` is a submitted search, and `live` streams new records. Each is null while it is not in use.
+// - `scan` is a submitted search, or null.
 // A query that is typed but not yet submitted (`unsubmittedText`) only filters the loaded rows. `context.start` is where reading started.
 // A list that starts at the newest record is `following`: it stays at that end until the user scrolls away.
 import { useState, useMemo } from 'react'
@@ -56,7 +56,7 @@ export function useGridScrolling(messages: ListedMessages, order: RowOrder): Gri
 
 /** Saves the scroll position in the tab, and restores it for the list with which the view is mounted. */
 function useSavedScroll(messages: ListedMessages, sourceId: string, isSortedByColumn: boolean) {
-  const { lines, listId, reading, pager, live, following } = messages
+  const { lines, listId, reading, pager, following } = messages
   const order = JSON.stringify(reading.sorting)
   const handle = useFieldHandle(scrollField)
   const save = useDelayedSave(handle)
@@ -65,7 +65,6 @@ function useSavedScroll(messages: ListedMessages, sourceId: string, isSortedByCo
   if (saved !== null && (saved.listId !== listId || saved.order !== order || sourceId !== firstSourceId)) setSaved(null)
   const restoredAt = useMemo(() => (saved === null ? undefined : findRestoredRow(lines, saved)), [lines, saved])
   const onTopRow = (row: Line, hiddenShare: number) => {
-    if (live !== null) return
     save(() => {
       if (following.isFollowing) return null
       const resumeAt =
@@ -95,7 +94,7 @@ function useOpeningRow(messages: ListedMessages, sourceId: string, query: string
     rows: lines,
     contextCount,
     isPaging,
-    isLive: live !== null,
+    isLive: live?.following.isFollowing === true,
     isFiltered,
     session: pager.session,
     lastSelectedKey: isSameList ? lastSelection.row : null,
@@ -113,12 +112,11 @@ function findPositionOfTimeOrderedRows(
   opensAt: GridPosition['opensAt'],
   isFiltered: boolean,
 ): GridPosition {
-  const { following, live } = messages
-  const isLiveRunning = live !== null && !live.isPaused
+  const { following } = messages
   return {
     firstIndex: findFirstIndex(messages, isFiltered) - messages.leadingCount,
     opensAt,
-    staysAtEnd: following.isFollowing || isLiveRunning,
+    staysAtEnd: following.isFollowing,
     newCount: following.newCount,
   }
 }
@@ -127,21 +125,20 @@ function findPositionOfTimeOrderedRows(
  * Returns a running number for the first row. When this number decreases, the grid knows that rows were added in front, and keeps its
  * scroll position.
  */
-function findFirstIndex({ context, isPaging, pager, live, rows }: Messages, isFiltered: boolean): number {
+function findFirstIndex({ context, isPaging, pager, storedCount }: Messages, isFiltered: boolean): number {
   if (isPaging && !isFiltered) return pager.window.firstIndex
-  if (live !== null) return isFiltered ? 0 : live.shown.firstIndex
   // The rows are matches. Those of a search from the newest record are added in front, so they count backwards: 3 matches start at -3.
-  return context.start.kind === 'newest' ? -rows.length : 0
+  return context.start.kind === 'newest' ? -storedCount : 0
 }
 
 /** Scrolling loads more rows near the edges of the list, and decides whether the list follows new records. */
 function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): ScrollHandlers {
-  const { context, pager, isPaging, live, unsubmittedText, following, startAt, earlier, scan, reading } = messages
+  const { context, pager, isPaging, live, unsubmittedText, following, startAt, earlier, scan, reading, liveStart } = messages
   // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
   const showsLoadedRange = unsubmittedText === '' && !isSortedByColumn
   const loadsMore = isPaging && showsLoadedRange
   const setPages = showsLoadedRange && scan?.request.filter === null && isAtMatchLimit(scan.state) ? scan : null
-  const isReadingNewest = loadsMore && context.start.kind === 'newest'
+  const isReadingNewest = loadsMore && liveStart === null && context.start.kind === 'newest'
   const jumpToNewest = () => {
     // If the newest record is not loaded, start there instead of reading everything in between.
     if (!pager.window.atEnd) startAt('newest')
@@ -155,6 +152,8 @@ function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): Sc
       else if (earlier?.isFull === false) void earlier.pager?.more('backward')
     },
     onNearEnd: () => {
+      // The end of the list is then not that of the stored rows.
+      if (liveStart !== null) return void (loadsMore && live === null && pager.countNew())
       if (setPages?.isNewestFirst === false) resumeScan(setPages.handle)
       if (loadsMore) void pager.more('forward')
     },
@@ -165,7 +164,7 @@ function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): Sc
       // A key press must not take a search beyond the connection's budget.
       if (!reading.plan?.rest) startAt(edge === 'start' ? 'oldest' : 'newest')
     },
-    onJumpToNewest: isReadingNewest ? jumpToNewest : null,
+    onJumpToNewest: live === null ? (isReadingNewest ? jumpToNewest : null) : () => live.setPaused(false),
     onScrolledAway: () => (live === null ? following.leave() : live.setPaused(true)),
     onScrolledToEnd: following.comeBack,
   }

@@ -1,6 +1,5 @@
 // The state of the Messages view, which lists the records of a topic. Its rows are produced in two steps:
-// 1. `useRowSource` loads them from one of three sources. `scan` is a search that the user has submitted, `live` streams new records, and
-//    otherwise `pager` reads the topic page by page. `scan` and `live` are null while they are not in use.
+// 1. `useRowSource` loads them, as README.md describes.
 // 2. `useNarrowedRows` filters the loaded rows by the text that the user has typed into the query box, but has not submitted yet.
 // So there can be two filters at once: the submitted one and the typed one. `searching` is the state of the query box.
 import { useMemo, type ReactNode } from 'react'
@@ -50,9 +49,11 @@ export function useMessages(props: MessagesViewProps, listProps: ListProps) {
   const source = useRowSource(props, listProps)
   const { context, searching, pager, isPaging, loadedRows, unsubmittedText, scan } = source
   const narrowed = useNarrowedRows(source)
-  const canFollowNewRecords = isPaging && context.start.kind === 'newest' && unsubmittedText.trim() === ''
+  const canFollowNewRecords =
+    isPaging && source.liveStart === null && context.start.kind === 'newest' && unsubmittedText.trim() === ''
   // Following keeps the list at the newest record, until the user scrolls away.
-  const following = useFollowing(pager, canFollowNewRecords)
+  const pagerFollowing = useFollowing(pager, canFollowNewRecords)
+  const following = source.live?.following ?? pagerFollowing
   const formats = useFormats(loadedRows)
   const { selected, select, closeInspector } = useSelection(listProps, source)
   // `addTerm` extends the query, for the actions "Filter by this" and "Exclude".
@@ -82,7 +83,7 @@ export function useMessages(props: MessagesViewProps, listProps: ListProps) {
 }
 
 /** Narrows the loaded rows down to those that match the typed text. */
-function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmittedText }: RowSource) {
+function useNarrowedRows({ context, searching, live, scan, loadedRows, storedRows, openEnd, unsubmittedText }: RowSource) {
   const { caseSensitive } = searching.search.draft
   const submittedFilter = searching.filter
   const timeZone = useTimeZone()
@@ -93,11 +94,14 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
   const isLive = live !== null
   const matching = useMatchingRows(context, loadedRows, typedFilter, isLive)
   // The submitted query runs either as a scan or in the live stream, and each reports how it understood the query.
-  const explainSubmittedQuery = () => (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
+  const explainSubmittedQuery = () => (scan === null ? openEnd.explanation : totals(scan.state).explanation)
   const filterToHighlight = typedFilter ?? submittedFilter
   const highlight = useMemo(() => filterToHighlight && buildHighlight(filterToHighlight), [filterToHighlight])
   return {
     rows: matching.rows,
+    /** This many of the first rows are stored ones. The others belong to the open end. */
+    storedCount:
+      matching.rows === loadedRows ? storedRows.length : matching.rows.length - countArrived(matching.rows, openEnd.rows),
     matching,
     typedFilter,
     /** Everything that selects the rows, for exports and copies. */
@@ -106,6 +110,16 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
     explanation: matching.explanation ?? explainSubmittedQuery(),
     highlight,
   }
+}
+
+/** The arrived rows that are among `rows` are at its end, in the same order. */
+function countArrived(rows: readonly RecordRow[], arrived: readonly RecordRow[]): number {
+  let count = 0
+  for (const row of arrived.toReversed()) {
+    const listed = rows.at(-1 - count)
+    if (listed?.offset === row.offset && rowKey(listed) === rowKey(row)) count += 1
+  }
+  return count
 }
 
 /** Detects the formats of the rows. The round trip through JSON keeps the object's identity while the formats are unchanged. */

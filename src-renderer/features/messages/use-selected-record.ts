@@ -71,12 +71,12 @@ interface InspectedList {
  */
 export function useInspectorReset(closeInspector: () => void, inspected: InspectedList): void {
   const { list, source, filter, isFilterPending, isLinked, isSelectedMatch } = inspected
-  const { live, isPaging, pager, loadedRows } = source
+  const { reading, isCleared, isPaging, pager, loadedRows } = source
   const { selected } = list
-  const readingId = JSON.stringify([list.chosenAtMs, live?.buffer.clearedTotal, live?.muted])
+  const readingId = JSON.stringify([list.chosenAtMs, reading.muted])
   const filterJson = JSON.stringify(filter)
-  const isLiveEmpty = live !== null && loadedRows.length === 0
-  // A restored tab starts Live afresh, so that counts as a change too.
+  const isLiveEmpty = isCleared && list.liveStart === undefined
+  // A tab that was saved without its start of Live starts afresh, so that counts as a change too.
   const previous = useRef({ readingId, filterJson, isLiveEmpty: isLinked, selected })
   const due = useRef({ reading: false, filter: false })
   useEffect(() => {

@@ -9,8 +9,8 @@ import type { useFollowing } from './reading/use-session.ts'
 const followsSendsField = memoryField('messages.followsSends', false, { scope: 'visit' })
 
 /** Whether any new record appears at the newest end of the list. */
-const listsNewRecords = ({ choice, partitions, search, fieldFilters, sorting }: ListState): boolean =>
-  (choice.kind === 'newest' || choice.kind === 'live') &&
+const listsNewRecords = ({ choice, partitions, search, fieldFilters, sorting }: ListState, isLive: boolean): boolean =>
+  (choice.kind === 'newest' || isLive) &&
   partitions === null &&
   search.draft.text.trim() === '' &&
   search.linked === undefined &&
@@ -33,7 +33,7 @@ export function useSentRecord(
     if (sent === null) return
     setSent(null)
     const hasOwnSelection = list.selected !== null && !followsSends.get()
-    if (hasOwnSelection || !listsNewRecords(list)) return showSentInNewTab(tabId, sent)
+    if (hasOwnSelection || !listsNewRecords(list, live !== null)) return showSentInNewTab(tabId, sent)
     followsSends.set(true)
     if (live !== null) live.setPaused(false)
     else if (!isFollowing) startAt('newest')

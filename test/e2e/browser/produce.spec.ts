@@ -341,16 +341,17 @@ test('shows sent records beside the form, and never leaves an unlisted record in
     await resend('second')
     await expect(listTabs).toHaveCount(2)
   })
-  await test.step('closes the inspector when Live starts or is cleared', async () => {
+  await test.step('keeps the inspector when Live starts, and closes it when the list is cleared', async () => {
     await click('Live')
-    await expect(inspector(page)).toBeHidden()
     const live = page.getByRole('group', { name: 'Live tail' })
     await expect(live.getByText('live', { exact: true })).toBeVisible()
+    await expect(inspector(page)).toBeVisible()
     await resend('third')
     await expect(inspector(page)).toContainText('resent-0 @ 4')
     await live.getByRole('button', { name: 'Clear' }).click()
     await expect(inspector(page)).toBeHidden()
-    await click('Live')
+    await positionButton(page).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Newest first' }).click()
   })
   await test.step('keeps the inspector only in a range that has its record', async () => {
     await row('third').click()

@@ -171,7 +171,8 @@ test('says what a result leaves out, filters Live by a bar, and marks statistics
   await next.send({ topic, messages: [order('P-2', 'Lagos'), order('P-3', 'Turin')] })
   await next.commit()
   await producer.disconnect()
-  await expect(recordRows(page)).toHaveText([/^Time/, /P-3/])
+  await expect(recordRows(page).nth(1)).toContainText('P-3')
+  await expect(messagesTable(page)).not.toContainText('P-2')
 
   await page.goto(page.url().replace(/#.*/, '#/local/trace/key/P-1'))
   await expect(messagesTable(page)).toContainText('aborted')

@@ -137,6 +137,8 @@ test('follows an order through all topics', async ({ page, serve }) => {
 
   await test.step('mutes a topic in Live', async () => {
     await click(page, 'Live')
+    await click(page, 'Clear')
+    await expect(page.getByRole('group', { name: 'Live tail' }).getByText('live', { exact: true })).toBeVisible()
     await expect(page.getByText('Waiting for new records')).toBeVisible()
     await producer.send({ topic: orders, messages: [toEvent(0, 200)] })
     await click(page, `Mute ${orders}`)
@@ -145,6 +147,7 @@ test('follows an order through all topics', async ({ page, serve }) => {
     await click(page, `Mute ${orders}`)
     await expect(cells(page, '[topic]')).toHaveText([payments, orders])
     await click(page, 'Clear')
+    await expect(page.getByText('Waiting for new records')).toBeVisible()
     await producer.send({ topic: shipments, messages: [toEvent(2, 200)] })
     await expect(cells(page, '[topic]')).toHaveText([shipments])
   })

@@ -2,7 +2,7 @@ import { QueryHints } from '../../../common/query-box/query-hints.tsx'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Banner, StaleBanner } from '../../../widgets/display/states.tsx'
 import { formatNoteInZone } from './zoned-note.ts'
-import { OpenRangesButton } from '../live/skipped-records.tsx'
+import { OpenRangesButton } from '../live/live-dividers.tsx'
 import { startScan } from '../scan/scan-runs.ts'
 import { toScanCoverage, describeScanFailure } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
@@ -25,9 +25,34 @@ import { KeyRejection } from '../../../common/record-history/key-rejection.tsx'
  * failed. A search (a "scan"), the live view and normal reading each have their own banners. A "gap" is a part of the topic that the
  * rows do not cover, such as an unreachable partition. The "coverage" lists the gaps.
  */
-export function NoteLine({ messages }: { readonly messages: Messages }) {
+export const NoteLine = ({ messages }: { readonly messages: Messages }) => (
+  <>
+    {!messages.isCleared && <StoredRowsNotes messages={messages} />}
+    <OpenEndNotes messages={messages} />
+  </>
+)
+
+function OpenEndNotes({ messages }: { readonly messages: Messages }) {
+  const { live, openEnd, context } = messages
+  const { coverage, thinnedRanges, problem } = live?.received ?? { ...openEnd, problem: null }
+  const openAll = (
+    <OpenRangesButton context={context} ranges={thinnedRanges} label={texts.live.openAll} title={texts.live.openAllHint} />
+  )
+  return (
+    <>
+      {problem !== null && <Banner tone="bad">{problem}</Banner>}
+      <CoverageNotice
+        connection={context.connection}
+        coverage={toCoverage(coverage.gaps, live === null ? [] : listPreviewGaps(messages))}
+        actions={thinnedRanges.length > 0 && openAll}
+      />
+    </>
+  )
+}
+
+function StoredRowsNotes({ messages }: { readonly messages: Messages }) {
   // `pager` loads the pages for normal reading. Its `session` is the main process's state for reading the topic from one start position.
-  const { pager, scan: activeSearch, live: liveView, reading, context, earlier } = messages
+  const { pager, scan: activeSearch, reading, context, earlier } = messages
   const { connection } = context
   const zone = useTimeZone()
   if (reading.planFailure !== undefined) return null
@@ -38,26 +63,6 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
         {'topic' in context && !activeSearch.isRunning && (
           <KeyRejection connection={connection} topic={context.topic} query={messages.searching.search.submitted?.text ?? ''} />
         )}
-      </>
-    )
-  if (liveView !== null)
-    return (
-      <>
-        {liveView.buffer.problem !== null && <Banner tone="bad">{liveView.buffer.problem}</Banner>}
-        <CoverageNotice
-          connection={connection}
-          coverage={toCoverage(liveView.buffer.coverage.gaps, listPreviewGaps(messages))}
-          actions={
-            liveView.buffer.thinnedRanges.length > 0 && (
-              <OpenRangesButton
-                context={context}
-                ranges={liveView.buffer.thinnedRanges}
-                label={texts.live.openAll}
-                title={texts.live.openAllHint}
-              />
-            )
-          }
-        />
       </>
     )
   const hasRows = pager.window.rows.length > 0

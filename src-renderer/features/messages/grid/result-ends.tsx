@@ -21,7 +21,7 @@ const noRows: readonly RecordRow[] = []
 const noDividers: readonly Divider[] = []
 
 export function useListLines(messages: Messages, { isByColumn }: RowOrder, innerDividers = noDividers): ListLines {
-  const { context, rows, pager, isPaging, earlier, unsubmittedText } = messages
+  const { context, rows, pager, isPaging, earlier, unsubmittedText, liveStart } = messages
   const zone = useTimeZone()
   const earlierPager = earlier?.pager ?? null
   // The first and last of filtered or sorted rows are not the ends of the range. An empty list has its own explanation.
@@ -29,7 +29,7 @@ export function useListLines(messages: Messages, { isByColumn }: RowOrder, inner
     isPaging && isSeek(context.start) && unsubmittedText === '' && !isByColumn && (rows.length > 0 || earlierPager !== null)
   const showsStart = hasEnds && pager.window.atStart && earlier !== null
   const startText = showsStart ? [describeStart(messages, zone), describeEarlier(earlier)].filter(Boolean).join(' · ') : null
-  const endText = hasEnds && pager.window.atEnd ? describeEnd(messages, zone) : null
+  const endText = hasEnds && pager.window.atEnd && liveStart === null ? describeEnd(messages, zone) : null
   const contextRows = showsStart && earlierPager !== null ? earlierPager.window.rows : noRows
   const action = earlierPager === null ? words.showEarlier : earlierPager.failure && words.retry
   const runAction = useLatestValue(earlierPager?.retry ?? earlier?.show)

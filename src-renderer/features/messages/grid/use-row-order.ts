@@ -12,10 +12,10 @@ export type RowOrder = ReturnType<typeof useRowOrder>
 
 /**
  * Returns the loaded rows in the order that an export has, whichever pages they came from. Rows in time order are oldest first, and the
- * grid can draw them in either direction.
+ * grid can draw them in either direction. The open end follows in the order of arrival.
  */
 export function useRowOrder(
-  { rows: loadedRows, context, reading, live, scan, rowFilter }: Messages,
+  { rows: listedRows, storedRows, storedCount, context, reading, scan, rowFilter }: Messages,
   columns: readonly Column<RecordRow>[],
 ) {
   // Null until the user chooses an order.
@@ -25,15 +25,20 @@ export function useRowOrder(
   // `sortColumn` is undefined if the user has chosen Time, no column, or a hidden one. The rows then stay in time order.
   const sortColumn = columns.find(({ id }) => id !== 'time' && id === chosenSorting?.column)
   const columnSorting = sortColumn === undefined ? null : chosenSorting
-  const isLive = live !== null
   const hasQuery = rowFilter !== null
   const isSetPages = scan?.request.filter === null
-  const rows = useMemo(() => {
+  // Unless a typed query narrows them, the stored rows are not sorted again for each arrival.
+  const narrowedRows = storedCount === storedRows.length ? null : listedRows
+  const sortedRows = useMemo(() => {
+    const stored = narrowedRows?.slice(0, storedCount) ?? storedRows
     // A scan's rows are in strict time order, but a list without a query keeps each partition in offset order.
-    const sortRows = () => sortByTime(isSetPages ? loadedRows.toSorted((a, b) => a.offset - b.offset) : loadedRows, { hasQuery })
-    if (sortColumn === undefined || chosenSorting === null) return isLive ? loadedRows : sortRows()
-    return sortMessages(sortRows(), sortColumn, chosenSorting)
-  }, [loadedRows, isLive, isSetPages, hasQuery, sortColumn, chosenSorting])
+    return sortByTime(isSetPages ? stored.toSorted((a, b) => a.offset - b.offset) : stored, { hasQuery })
+  }, [narrowedRows, storedRows, storedCount, isSetPages, hasQuery])
+  const hasArrivedRows = listedRows.length > storedCount
+  const rows = useMemo(() => {
+    const all = hasArrivedRows ? sortedRows.concat(listedRows.slice(storedCount)) : sortedRows
+    return sortColumn === undefined || chosenSorting === null ? all : sortMessages(all, sortColumn, chosenSorting)
+  }, [sortedRows, listedRows, storedCount, hasArrivedRows, sortColumn, chosenSorting])
   const sortBy = (next: Sorting) => {
     if (isDerivedColumn(next.column)) return
     const isDefault = next.column === 'time' && next.descending === defaultOrder.descending
@@ -41,8 +46,8 @@ export function useRowOrder(
   }
   return {
     rows,
-    // In the live view, rows are in the order of their arrival, so Time is not marked as sorted.
-    sorting: columnSorting ?? (live === null ? timeSorting : null),
+    // Rows in the order of their arrival are not marked as sorted by Time.
+    sorting: columnSorting ?? (hasArrivedRows ? null : timeSorting),
     isByColumn: columnSorting !== null,
     isNewestFirst: columnSorting === null && timeSorting.descending,
     sortBy,

@@ -26,8 +26,8 @@ export interface WithHistogramProps extends Pick<HistogramBarsProps, 'readRange'
   /** The search whose matches the list shows. */
   readonly search: ScanState | undefined
   readonly isActiveTab: boolean
-  /** Live rows are in the order of their arrival, so they have no histogram. */
-  readonly isLive: boolean
+  /** A cleared list has only rows in the order of their arrival, and so no histogram. */
+  readonly isCleared: boolean
   /** A side panel hides the histogram, to leave room for the list. The counts are kept, because they are expensive to load. */
   readonly hasSidePanel: boolean
   /** The histogram waits until the first page of rows is loaded, so that its requests do not delay that page. */
@@ -47,7 +47,7 @@ export function WithHistogram({ children, ...props }: WithHistogramProps) {
           <ReportTimesInView value={setInView}>{children}</ReportTimesInView>
         </ListWidth>
       </div>
-      {!props.isLive && <Histogram {...props} inView={inView} />}
+      {!props.isCleared && <Histogram {...props} inView={inView} />}
     </div>
   )
 }

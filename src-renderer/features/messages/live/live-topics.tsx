@@ -2,16 +2,17 @@ import { Volume2, VolumeX } from 'lucide-react'
 import { useMemo } from 'react'
 import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
-import { countByTopic } from './live-buffer.ts'
-import type { Live } from './use-live.ts'
+import { countByTopic } from './open-end.ts'
+import type { Messages } from '../use-messages.ts'
 import styles from '../topic-set/topic-set.module.css'
 import { Name } from '../../../widgets/display/name.tsx'
 
 const busiestTopicsMax = 30
 
-/** A button for each muted topic, and for those with the most rows. */
-export function LiveTopics({ live: { buffer, muted, setMuted } }: { readonly live: Live }) {
-  const counts = useMemo(() => countByTopic(buffer.rows), [buffer.rows])
+/** A button for each muted topic, and for those to which Live has added the most rows. */
+export function LiveTopics({ messages: { openEnd, reading } }: { readonly messages: Messages }) {
+  const { muted, setMuted } = reading
+  const counts = useMemo(() => countByTopic(openEnd.rows), [openEnd.rows])
   const unmuted = [...counts].filter(([topic]) => !muted.includes(topic)).sort((a, b) => b[1] - a[1])
   // Sorting by the exact counts would keep moving the buttons under the pointer.
   const countDigits = (topic: string) => String(counts.get(topic) ?? 0).length
@@ -29,7 +30,7 @@ export function LiveTopics({ live: { buffer, muted, setMuted } }: { readonly liv
             tone="quiet"
             isPressed={isMuted}
             aria-label={`Mute ${topic}`}
-            title={isMuted ? `Unmute ${topic}. What it has received meanwhile is not listed.` : `Mute ${topic}`}
+            title={isMuted ? `Unmute ${topic}` : `Mute ${topic}`}
             onClick={() => setMuted(isMuted ? muted.filter(it => it !== topic) : [...muted, topic])}
           >
             {isMuted ? <VolumeX aria-hidden /> : <Volume2 aria-hidden />}

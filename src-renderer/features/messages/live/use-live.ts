@@ -1,32 +1,38 @@
-// The state of the live view, which shows records as they arrive. Each item of the `records.tail` stream updates a buffer of rows.
-import { useEffect, useRef, useState, useMemo } from 'react'
-import * as z from 'zod/mini'
-import { createResumableSetTail } from '../../../../src-main/shared/resumable-tail.ts'
+// Connects a list's open end to React, and holds how the user is viewing it: paused, following its newest row, or staying at a selected one.
+import { createContext, useEffect, useMemo, useRef, useState } from 'react'
+import type { Failure } from '../../../../src-main/contract/failure.ts'
+import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
+import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
-import { isCollectingField } from '../../../navigation/tabs.ts'
-import { useFieldHandle, savedField, useTabState } from '../../../tab-state/tab-state.ts'
-import type { ListContext, TopicSetContext } from '../reading/read-context.ts'
-import { emptyLive, type LiveBuffer, liveRowsMax, withTailItem, clearBuffer, withoutTopics } from './live-buffer.ts'
+import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 import type { WatchRequest } from '../../../common/watches/use-watch.ts'
-import type { SetTailItem, TailItem } from '../../../../src-main/contract/views/search.ts'
-import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
+import { isCollectingField } from '../../../navigation/tabs.ts'
+import { useFieldHandle } from '../../../tab-state/tab-state.ts'
+import { type ListContext, toSetRequest } from '../reading/read-context.ts'
+import type { MessageReading } from '../reading/use-reading.ts'
+import type { Following } from '../reading/use-session.ts'
+import { streamScan } from '../scan/scan-runs.ts'
+import { OpenEndLoader } from './open-end-loader.ts'
+import { emptyOpenEnd, liveRowsMax, type OpenEnd, withoutTopics } from './open-end.ts'
 
 export interface Live {
-  readonly buffer: LiveBuffer
-  /** The rows on screen: the buffer, or its state at the time of the pause. */
-  readonly shown: LiveBuffer
+  /** It keeps growing during a pause. */
+  readonly received: OpenEnd
+  /** What is on screen: without muted topics, and as it was when a pause began. */
+  readonly shown: OpenEnd
   readonly isPaused: boolean
   readonly setPaused: (isPaused: boolean) => void
+  readonly following: Following
   readonly clear: () => void
-  /** The topics of a set that are neither fetched nor shown. */
-  readonly muted: readonly string[]
-  readonly setMuted: (topics: string[]) => void
-  /** Watches for the records that this view lists. Null while it is stopped, and for a topic set. */
+  /** Watches for the records that Live lists. Null for a topic set. */
   readonly watch: WatchRequest | null
 }
 
-interface LiveOptions {
+/** Tells a search's buttons what the open end has searched. Null if the list has none. */
+export const OpenEndContext = createContext<{ readonly isLive: boolean; readonly readAgain: () => void } | null>(null)
+
+interface RowOptions {
   /** The fields of the records that have a column of their own. */
   readonly fields: readonly string[]
   /** Whether each row includes the metadata of its record's batch. */
@@ -34,85 +40,126 @@ interface LiveOptions {
   readonly filter: ScanFilter | null
 }
 
-const mutedField = savedField('messages.muted', z.array(z.string()), [])
+interface LiveInput {
+  readonly reading: MessageReading
+  readonly start: LogEnds | null
+  /** Why `start` is not known. */
+  readonly failure: Failure | undefined
+  readonly isInspecting: boolean
+}
 
-/** Tails the topics, rendering at most once per frame. A null `listContext` stops it. */
-export function useLive(listContext: ListContext | null, options: LiveOptions): Live {
-  const [context, setContext] = listContext !== null && 'topics' in listContext ? [null, listContext] : [listContext, null]
-  const [muted, setMuted] = useTabState(mutedField)
-  const [buffer, setBuffer] = useState(emptyLive)
-  const [bufferAtPause, setBufferAtPause] = useState<LiveBuffer | null>(null)
-  // `next` is the newest buffer, and `frame` the id of the animation frame that will render it, or 0 if none is scheduled.
-  const pending = useRef({ next: emptyLive, frame: 0 })
-  const scheduleRender = (next: LiveBuffer) => {
-    pending.current.next = next
-    pending.current.frame ||= requestAnimationFrame(() => {
-      pending.current.frame = 0
-      setBuffer(pending.current.next)
-    })
-  }
-  useEffect(() => {
-    const { current } = pending
-    return () => {
-      cancelAnimationFrame(current.frame)
-      current.frame = 0
-    }
-  }, [])
+export function useLive({ reading, start, failure: startFailure, isInspecting }: LiveInput, options: RowOptions): Live {
+  const { context, isLive, muted } = reading
   const { set: setCollecting } = useFieldHandle(isCollectingField)
-  const isLive = listContext !== null
   useEffect(() => setCollecting(isLive), [setCollecting, isLive])
-  const selection = context && {
-    topic: context.topic,
-    isolation: context.isolation,
-    keyDecoder: context.keyDecoder,
-    valueDecoder: context.valueDecoder,
-    partitions: context.partitions === null ? null : [...context.partitions],
-    filter: options.filter,
-  }
-  const input = context &&
-    selection && { ...options, ...selection, connection: context.connection, outlines: true, burstRowsMax: liveRowsMax }
-  const addItem = (item: TailItem | SetTailItem) => scheduleRender(withTailItem(pending.current.next, item))
-  const startOver = (next = emptyLive) => {
-    setBufferAtPause(null)
-    scheduleRender(next)
-  }
-  const topicTail = useStream('records.tail', input, addItem, startOver, { whileHidden: true })
-  const setTail = useSetTail(setContext, { ...options, muted }, addItem, startOver)
-  const { failure } = setContext === null ? topicTail : setTail
-  const onScreen = bufferAtPause ?? buffer
+  const { loader, received } = useLoader(reading, start, options)
+  const isCaughtUp = useBacklog(loader, isLive, muted)
+  const input = { ...toSetRequest(context), ...options, muted, outlines: true, burstRowsMax: liveRowsMax }
+  const tail = useStream('topicSet.tail', isLive && isCaughtUp ? input : null, item => loader?.take(item), undefined, {
+    whileHidden: true,
+    resume: request => ({ ...request, from: loader?.startTail() ?? null }),
+  })
+  const failure = startFailure ?? (isCaughtUp ? tail.failure : undefined)
+  const { onScreen, ...viewing } = useViewing(received, { loader, isLive, isInspecting })
   const shown = useMemo(() => withoutTopics(onScreen, muted), [onScreen, muted])
-  const bufferWithFailure = failure === undefined ? buffer : { ...buffer, problem: failure.message }
   return {
-    buffer: bufferWithFailure,
+    ...viewing,
+    received: failure === undefined ? received : { ...received, problem: failure.message },
     shown,
-    muted,
-    setMuted,
-    clear: () => startOver(clearBuffer(pending.current.next)),
-    isPaused: bufferAtPause !== null,
-    setPaused: isPaused => setBufferAtPause(isPaused ? buffer : null),
-    watch: context && selection && { connection: context.connection, condition: { kind: 'match', ...selection } },
+    clear: () => reading.choose({ ...reading.choice, kind: 'live' }),
+    watch: toWatchRequest(context, options.filter),
   }
 }
 
-/** Muting a topic reopens the stream, which then continues where it was. Any other change starts over. */
-function useSetTail(
-  context: TopicSetContext | null,
-  { muted, ...options }: LiveOptions & Pick<Live, 'muted'>,
-  onItem: (item: SetTailItem) => void,
-  onStartOver: () => void,
-) {
-  const id = JSON.stringify([context, options, useReplacementCount(context?.connection ?? '')])
-  const tail = useRef<ReturnType<typeof createResumableSetTail> | null>(null)
+/** `records.scan` needs a filter. */
+const everyRecord: ScanFilter = { kind: 'query', text: 'offset>=0', caseSensitive: false }
+
+/** Creates a loader whenever the start or the request changes, and renders its rows at most once per frame. */
+function useLoader(reading: MessageReading, start: LogEnds | null, options: RowOptions) {
+  const { context } = reading
+  const filter = options.filter ?? ('topic' in context ? everyRecord : null)
+  const scan = { ...context, ...options, filter, start: { kind: 'newest' }, untilMs: null, hitsMax: liveRowsMax } as const
+  const scanJson = JSON.stringify(scan)
+  const replacements = useReplacementCount(context.connection)
+  const [state, setState] = useState<{ readonly loader: OpenEndLoader; readonly end: OpenEnd } | null>(null)
+  const frame = useRef(0)
+  const onLogReplaced = useLatestValue(reading.forgetLog)
+  const loader = useMemo(() => {
+    if (start === null) return null
+    const request = JSON.parse(scanJson) as typeof scan
+    const created: OpenEndLoader = new OpenEndLoader({
+      topic: 'topic' in request ? request.topic : undefined,
+      start,
+      scanAfter: (after, names, signal) =>
+        streamScan({ ...request, ...(names && { topics: { kind: 'names', names } as const }), outlines: true, after }, signal),
+      onChange(end) {
+        cancelAnimationFrame(frame.current)
+        frame.current = requestAnimationFrame(() => setState({ loader: created, end }))
+      },
+      onLogReplaced: topic => onLogReplaced.current(topic),
+    })
+    return created
+    // oxlint-disable-next-line react-hooks/exhaustive-deps -- A restored cluster has other records at the same offsets.
+  }, [start, scanJson, replacements, onLogReplaced])
+  return { loader, received: state?.loader === loader ? state.end : emptyOpenEnd }
+}
+
+/** Searches the backlog of a new loader, and again when Live is switched on or a topic is unmuted. Returns whether the tail may start. */
+function useBacklog(loader: OpenEndLoader | null, isLive: boolean, muted: readonly string[]): boolean {
+  const run = useMemo(() => ({ loader, isLive, muted }), [loader, isLive, muted])
+  const [finishedRun, setFinishedRun] = useState<typeof run | null>(null)
+  const previousRun = useRef(run)
   useEffect(() => {
-    tail.current = null
-  }, [id])
-  const onOpen = () => {
-    if (tail.current === null) onStartOver()
-    tail.current ??= createResumableSetTail()
+    const previous = previousRun.current
+    previousRun.current = run
+    const isNew = previous === run || previous.loader !== run.loader
+    const isUnmuted = previous.muted.some(topic => !run.muted.includes(topic))
+    if (run.loader === null || !(run.isLive || isNew || isUnmuted)) return undefined
+    const abort = new AbortController()
+    // Rows that were listed before must be found again, however many records have arrived.
+    const isLimited = !isNew || (run.isLive && !previous.isLive)
+    void run.loader
+      .searchBacklog({ isLimited, muted: run.muted }, abort.signal)
+      .then(() => !abort.signal.aborted && setFinishedRun(run))
+    return () => abort.abort()
+  }, [run])
+  return finishedRun === run
+}
+
+interface ViewingInput {
+  readonly loader: OpenEndLoader | null
+  readonly isLive: boolean
+  readonly isInspecting: boolean
+}
+
+/** Selecting a row stops following the newest one. If the list is full as well, it pauses, so that this row is not dropped. */
+function useViewing(received: OpenEnd, { loader, isLive, isInspecting }: ViewingInput) {
+  const initial = { loader, isLive, atPause: null as OpenEnd | null, atSelection: isInspecting ? received : null }
+  const [stored, setView] = useState(initial)
+  const isCurrent = stored.loader === loader && stored.isLive === isLive
+  if (!isCurrent) setView(initial)
+  const view = isCurrent ? stored : initial
+  const atSelection = isInspecting ? view.atSelection : null
+  const [lastShown, setLastShown] = useState(received)
+  const isDropping = atSelection !== null && view.atPause === null && received.firstIndex > atSelection.firstIndex
+  const atPause = isDropping ? lastShown : view.atPause
+  if (isDropping) setView({ ...view, atPause })
+  else if (atPause === null && lastShown !== received) setLastShown(received)
+  const onScreen = atPause ?? received
+  const following: Following = {
+    isFollowing: atSelection === null && atPause === null,
+    newCount: atSelection === null ? 0 : onScreen.seenTotal - atSelection.seenTotal,
+    leave: () => setView({ ...view, atSelection: atSelection ?? onScreen }),
+    comeBack: () => setView({ ...view, atSelection: null }),
   }
-  const input = context && { ...context, ...options, muted, outlines: true, burstRowsMax: liveRowsMax }
-  return useStream('topicSet.tail', input, item => onItem(tail.current?.take(item) ?? item), onOpen, {
-    whileHidden: true,
-    resume: request => ({ ...request, from: tail.current?.from() ?? null }),
-  })
+  const setPaused = (isPaused: boolean) =>
+    setView({ ...view, atPause: isPaused ? onScreen : null, atSelection: isPaused ? atSelection : null })
+  return { onScreen, isPaused: atPause !== null, setPaused, following }
+}
+
+function toWatchRequest(context: ListContext, filter: ScanFilter | null): WatchRequest | null {
+  if ('topics' in context) return null
+  const { connection, topic, isolation, keyDecoder, valueDecoder, partitions } = context
+  const selection = { topic, isolation, keyDecoder, valueDecoder, partitions: partitions && [...partitions], filter }
+  return { connection, condition: { kind: 'match', ...selection } }
 }

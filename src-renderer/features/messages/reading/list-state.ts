@@ -1,5 +1,6 @@
 // What the user has chosen in a topic's Messages view. A link starts a new visit with its own state, and Back returns to the previous one.
 import * as z from 'zod/mini'
+import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
 import { draftSchema } from '../../../common/query-box/query-draft.ts'
 import { aboutRecords, recordPosition } from '../../../common/records/record-state.ts'
 import { savedField } from '../../../tab-state/tab-state.ts'
@@ -33,6 +34,8 @@ export interface ListState {
   readonly fieldFilters: readonly FieldValueFilter[]
   /** Whether new records are added as they arrive. A tab of an earlier release has only the choice `live`, so use `isLiveList`. */
   readonly isLive?: boolean | undefined
+  /** Where Live was first switched on in this range, or where the list was cleared. */
+  readonly liveStart?: LogEnds | undefined
   /** The topics of a set whose rows are hidden, and which Live does not fetch. */
   readonly muted?: readonly string[] | undefined
   readonly sorting?: Sorting | null | undefined
@@ -63,6 +66,10 @@ const startChoice = z.object({
 
 const fieldValue = z.object({ type: z.enum(['string', 'number', 'boolean', 'null', 'object', 'array']), value: z.string() })
 
+const topicId = z.nullable(z.string())
+const logEnd = z.extend(recordPosition, { topic: z.exactOptional(z.string()), topicId: z.exactOptional(topicId) })
+const logEnds = z.object({ topicId, offsets: z.array(logEnd) })
+
 const listState = z.object({
   choice: startChoice,
   searchesNewestFirst: z.optional(z.literal(true)),
@@ -77,6 +84,7 @@ const listState = z.object({
   }),
   fieldFilters: z.array(z.object({ kind: z.literal('field'), field: z.string(), equals: z.nullable(fieldValue) })),
   isLive: z.optional(z.boolean()),
+  liveStart: z.optional(logEnds),
   muted: z.optional(z.array(z.string())),
   sorting: z.nullish(z.object({ column: z.string(), descending: z.boolean() })),
   openView: z.optional(z.object({ name: z.string(), overrides: z.record(z.string(), z.string()) })),
@@ -87,5 +95,5 @@ const listState = z.object({
 /** Null until the visit's link has been applied. */
 export const listField = aboutRecords(
   savedField<ListState | null>('messages.list', z.nullable(listState), null, { scope: 'visit' }),
-  list => list && { ...list, chosenAtMs: Date.now(), selected: null, isInspecting: false },
+  list => list && { ...list, chosenAtMs: Date.now(), liveStart: undefined, selected: null, isInspecting: false },
 )

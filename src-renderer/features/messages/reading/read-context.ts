@@ -47,6 +47,16 @@ export const toListRoute = ({ connection, ...source }: ListSource, shown: Messag
     ? { kind: 'messages', connection, topics: source.topics, shown }
     : { kind: 'topic', connection, topic: source.topic, view: 'messages', ...(at && { at }), shown }
 
+/** A list's topics as the tail takes them, which treats one topic as a set. */
+export function toSetRequest(context: ListContext) {
+  const { connection, isolation } = context
+  if ('topics' in context) return { connection, isolation, topics: context.topics, decoders: context.decoders }
+  const { topic, keyDecoder, valueDecoder, partitions } = context
+  const topics: TopicSet = { kind: 'names', names: [topic] }
+  const decoders = [{ topic, keyDecoder, valueDecoder }]
+  return { connection, isolation, topics, decoders, partitions: partitions && [...partitions], isInSet: false }
+}
+
 /** Narrows a list's context to the topic of one of its rows. */
 export function toRowContext(context: ListContext, { topic = '' }: InTopicSet): ReadContext {
   if (!('topics' in context)) return context

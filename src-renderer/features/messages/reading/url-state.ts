@@ -6,18 +6,28 @@ import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts
 import { searchToUrlState, searchFromUrlState } from '../scan/search.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
 import { initialChoice, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
-import type { ListState } from './list-state.ts'
+import { isLiveList, type ListState } from './list-state.ts'
 import { isSameData } from '../../../tab-state/same-data.ts'
 import { parseRowKey } from './row-window.ts'
 
 type UrlBackedState = Pick<
   ListState,
-  'choice' | 'searchesNewestFirst' | 'partitions' | 'isolation' | 'showControl' | 'search' | 'fieldFilters' | 'openView'
+  | 'choice'
+  | 'searchesNewestFirst'
+  | 'partitions'
+  | 'isolation'
+  | 'showControl'
+  | 'search'
+  | 'fieldFilters'
+  | 'openView'
+  | 'isLive'
+  | 'muted'
 >
 
 /** Returns only what differs from a newly opened tab. `openedAt` is the record or time at which the tab was opened, if any. */
 export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | undefined): MessagesShown | undefined {
   const { kind, offset, timestampMs, untilMs } = view.choice
+  const isLive = isLiveList(view)
   const hasTime = kind === 'time' || kind === 'between'
   // The record at which the tab was opened is already in the URL. Otherwise, `newest` is the default unless `openedAt` is set.
   const isStartImplied = kind === 'record' || (kind === 'newest' && openedAt === undefined && !view.searchesNewestFirst)
@@ -32,9 +42,14 @@ export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | unde
     ...searchToUrlState(view.search),
     where: fieldFiltersToUrl(view.fieldFilters),
     layout: view.openView?.name,
+    // The start `live` implies that Live is on.
+    live: isLive === (kind === 'live') ? undefined : isLive ? 'on' : 'off',
+    muted: view.muted?.join(',') || undefined,
   })
   return Object.keys(urlState).length === 0 ? undefined : urlState
 }
+
+const isTopicName = (name: string): boolean => /^[\w.-]{1,249}$/.test(name)
 
 /** Builds the view from the state in a URL. An incomplete or inverted range is ignored. */
 export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: TopicStart | undefined): ListState {
@@ -57,6 +72,8 @@ export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: 
     showControl: markers === 'shown',
     search: searchFromUrlState(urlState ?? {}, Date.now()),
     fieldFilters: fieldFiltersFromUrl(urlState?.where),
+    ...((urlState?.live !== undefined || start === 'live') && { isLive: urlState?.live !== 'off' }),
+    ...(urlState?.muted !== undefined && { muted: urlState.muted.split(',').filter(isTopicName) }),
     selected: hasSelection ? parseRowKey(selected) : null,
     isInspecting: hasSelection,
     chosenAtMs: Date.now(),

@@ -1,11 +1,12 @@
 import { useMemo } from 'react'
+import * as z from 'zod/mini'
 import { useChosenDecoders, useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import { clearScan, pagesField, scanField } from '../scan/scan-runs.ts'
 import { resolveRange, type StartChoice } from '../toolbar/start-choice.ts'
 import type { ListContext, ListSource } from './read-context.ts'
-import type { ListProps, ListState } from './list-state.ts'
-import { useFieldHandle } from '../../../tab-state/tab-state.ts'
+import { isLiveList, type ListProps, type ListState } from './list-state.ts'
+import { savedField, useFieldHandle, useTabState } from '../../../tab-state/tab-state.ts'
 import { clampToLaunch } from '../../../common/query-box/query-draft.ts'
 import { activeSearch } from '../scan/search.ts'
 import { type PlannedSearch, useSearchPlan } from '../topic-set/use-search-plan.ts'
@@ -18,13 +19,23 @@ export interface MessageReading extends ReadingChoices, PlannedSearch {
   readonly context: ListContext
   /** Restarts reading and searching even if nothing changed, which advances relative ranges such as the last hour. */
   readonly change: (choices: Partial<ReadingChoices>) => void
-  /** Changes where reading starts. */
+  /** Changes where reading starts. Live stays on only for the choice `live`, because it would scroll away from any other. */
   readonly choose: (choice: StartChoice) => void
   /** The order that the user chose. Null for the default: by time, and descending only if reading starts at the newest record. */
   readonly sorting: Sorting | null
   /** Unlike `change`, this does not restart reading. */
   readonly setSorting: (sorting: Sorting | null) => void
+  readonly isLive: boolean
+  readonly setLive: (isLive: boolean) => void
+  readonly muted: readonly string[]
+  readonly setMuted: (topics: readonly string[]) => void
+  /** Reads the list again, because this topic's offsets now belong to other records. */
+  readonly forgetLog: (topic: string) => void
 }
+
+/** Where tabs of version 0.6.0 have their muted topics. */
+const releasedMutedField = savedField('messages.muted', z.array(z.string()), [])
+const noTopics: readonly string[] = []
 
 /** The range to read while the chosen one is incomplete. */
 const newestRecords = { start: { kind: 'newest' }, untilMs: null } as const
@@ -35,6 +46,9 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
   const isSetSearch = 'topics' in source && (activeSearch(list.search) !== null || list.fieldFilters.length > 0)
   const planned = useSearchPlan(source.connection, isSetSearch ? source.topics : null, list)
   const context = useListContext(source, { ...list, choice: planned.choice })
+  const isLive = isLiveList(list)
+  const [releasedMuted] = useTabState(releasedMutedField)
+  const muted = list.muted ?? (isLive && list.isLive === undefined ? releasedMuted : noTopics)
   const scanHandle = useFieldHandle(scanField)
   const pagesHandle = useFieldHandle(pagesField)
   return useMemo((): MessageReading => {
@@ -43,9 +57,11 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       clearScan(scanHandle)
       clearScan(pagesHandle)
       const isNewestRequested = isSetSearch && choices.choice?.kind === 'newest' && planned.choice.kind !== 'live'
-      changeList(({ isInspecting, selected }) => ({
+      changeList(({ choice, liveStart, isInspecting, selected }) => ({
         ...choices,
-        ...(choices.choice && { searchesNewestFirst: isNewestRequested || undefined }),
+        ...(choices.choice && { searchesNewestFirst: isNewestRequested || undefined, isLive: choices.choice.kind === 'live' }),
+        // A cleared list stays cleared.
+        liveStart: choice.kind === 'live' && choices.choice === undefined ? liveStart : undefined,
         chosenAtMs: Date.now(),
         selected: isInspecting ? selected : null,
       }))
@@ -60,8 +76,33 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       change,
       choose: next => change(next === planned.choice ? {} : { choice: next }),
       setSorting: next => changeList({ sorting: next }),
+      isLive,
+      setLive: next => changeList({ isLive: next, muted }),
+      muted,
+      setMuted: next => changeList({ muted: next }),
+      forgetLog(topic) {
+        change({})
+        changeList(({ liveStart }) => ({
+          liveStart: liveStart && { topicId: null, offsets: liveStart.offsets.filter(it => (it.topic ?? topic) !== topic) },
+          selected: null,
+          isInspecting: false,
+        }))
+      },
     }
-  }, [planned, isSetSearch, partitions, isolation, showControl, sorting, context, scanHandle, pagesHandle, changeList])
+  }, [
+    planned,
+    isSetSearch,
+    partitions,
+    isolation,
+    showControl,
+    sorting,
+    isLive,
+    muted,
+    context,
+    scanHandle,
+    pagesHandle,
+    changeList,
+  ])
 }
 
 function useListContext(source: ListSource, { choice, chosenAtMs, partitions, isolation }: ListState): ListContext {

@@ -1,8 +1,12 @@
 import { useMemo } from 'react'
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
 import { appendColumnPaths } from '../../../../src-main/contract/fields/column-path.ts'
 import { isStringList, useRemembered } from '../../../preferences/use-remembered.ts'
 import { fieldsKey } from '../grid/columns/column-keys.ts'
 import { useNeedsBatchMetadata } from '../grid/columns/use-message-columns.ts'
+import { createIsBefore } from '../live/live-positions.ts'
+import { useLiveStart } from '../live/use-live-start.ts'
 import { useLive } from '../live/use-live.ts'
 import type { ListProps } from './list-state.ts'
 import { useEarlierRecords } from './use-earlier-records.ts'
@@ -23,8 +27,8 @@ export type RowSource = ReturnType<typeof useRowSource>
 const noFields: string[] = []
 
 /**
- * Loads the rows of the Messages view from one of three sources: a scan, which is a submitted search; the live view; or else the
- * pager, which reads the topic page by page. A topic set has no pager; its pages are the runs of a scan without a filter.
+ * Loads the rows of the Messages view. Its stored rows come from a scan, which is a submitted search, or else from the pager, which reads
+ * the topic page by page. A topic set has no pager; its pages are the runs of a scan without a filter. Live adds the open end.
  */
 export function useRowSource(source: ListSource, listProps: ListProps) {
   const { connection } = source
@@ -36,17 +40,17 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   const reading = useReading(source, listProps)
   const { context, choice: startChoice, showControl: showControlRecords } = reading
   const startAt = (kind: StartKind) => reading.choose({ ...startChoice, kind })
-  const isLive = startChoice.kind === 'live'
+  const isCleared = startChoice.kind === 'live'
   const needsBatchMetadata = useNeedsBatchMetadata(listName)
 
   // `search` is the state of the search field. `scan` is null until a search is running.
-  const searching = useSearch(listProps, { ...reading, fields, isLive })
+  const searching = useSearch(listProps, { ...reading, fields, isCleared })
   const { search } = searching
   const pagesRequest = useMemo(
     () => ('topics' in context ? { ...context, filter: null, fields, batchFacts: needsBatchMetadata, hitsMax: pageRows } : null),
     [context, fields, needsBatchMetadata],
   )
-  const pages = useScan(pagesField, isLive || searching.scan !== null ? null : pagesRequest)
+  const pages = useScan(pagesField, isCleared || searching.scan !== null ? null : pagesRequest)
   const scan = searching.scan ?? pages
   // What the user has typed but not submitted yet. The table already uses it to filter the loaded rows.
   const unsubmittedText = useMemo(() => findTypedFilterText(search), [search])
@@ -55,12 +59,7 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   const listId = JSON.stringify([chosenAtMs, context.start, replacements, search, searching.fieldFilters])
 
   // Hooks cannot be called conditionally, so the sources that are not in use get null as their context, and stay idle.
-  const liveView = useLive(isLive ? context : null, {
-    fields: appendColumnPaths(fields, searching.queryFields),
-    batchFacts: needsBatchMetadata,
-    filter: searching.filter,
-  })
-  const isPaging = !isLive && scan === null
+  const isPaging = !isCleared && scan === null
   const pagedTopic = isPaging && !('topics' in context) ? context : null
   const pagerOptions = { fields, batchFacts: needsBatchMetadata, showControl: showControlRecords }
   const savedScroll = useFieldHandle(scrollField).get()
@@ -68,8 +67,17 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   const pager = useSession(pagedTopic, { ...pagerOptions, side: 'from-start' }, chosenAtMs, resumeAt)
   const earlier = useEarlierRecords(pagedTopic, pagerOptions, listProps.list)
 
-  const loadedRows = scan?.rows ?? (isLive ? liveView.shown.rows : pager.window.rows)
-  const live = isLive ? liveView : null
+  const { start: liveStart, failure } = useLiveStart(listProps, context, scan, pager)
+  const live = useLive(
+    { reading, start: liveStart, failure, isInspecting: listProps.list.isInspecting },
+    { fields: appendColumnPaths(fields, searching.queryFields), batchFacts: needsBatchMetadata, filter: searching.filter },
+  )
+  const storedRows = useStoredRows(scan?.rows ?? pager.window.rows, liveStart, reading.muted)
+  const arrivedRows = live.shown.rows
+  const loadedRows = useMemo(
+    () => (arrivedRows.length === 0 ? storedRows : storedRows.concat(arrivedRows)),
+    [storedRows, arrivedRows],
+  )
   return {
     fields,
     setFields,
@@ -78,7 +86,13 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
     startAt,
     searching,
     scan,
-    live,
+    /** Null while Live is off. */
+    live: reading.isLive ? live : null,
+    /** Null unless the list has an open end, which stays when Live is switched off. */
+    liveStart,
+    openEnd: live.shown,
+    isCleared,
+    storedRows,
     isPaging,
     pager,
     earlier,
@@ -86,4 +100,14 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
     unsubmittedText,
     listId,
   }
+}
+
+/** Leaves out the rows that belong to the open end, and those of muted topics. */
+function useStoredRows(rows: readonly RecordRow[], liveStart: LogEnds | null, muted: readonly string[]): readonly RecordRow[] {
+  return useMemo(() => {
+    if (liveStart === null && muted.length === 0) return rows
+    const isBeforeLive = liveStart === null ? () => true : createIsBefore(liveStart)
+    const kept = rows.filter(row => isBeforeLive(row) && !muted.includes(row.topic ?? ''))
+    return kept.length === rows.length ? rows : kept
+  }, [rows, liveStart, muted])
 }

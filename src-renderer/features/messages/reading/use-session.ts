@@ -78,7 +78,7 @@ export function useSession(
   )
 }
 
-interface Following {
+export interface Following {
   /** Whether the list stays at the newest record. */
   readonly isFollowing: boolean
   /** New records since the user scrolled away from the end. */

@@ -1,9 +1,12 @@
 // Tells the user that a search is no longer current.
+import { useContext } from 'react'
 import type { NewRecords } from '../../../../src-main/contract/views/search.ts'
 import { type CallState, useCall } from '../../../bridge/use-call.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
+import { OpenEndContext } from '../live/use-live.ts'
 import { extendScan, startScan } from './scan-runs.ts'
 import { findExtensionStart, rowsKeptMax } from './scan-state.ts'
+import { texts as messageTexts } from '../texts.ts'
 import { texts } from './texts.ts'
 import type { ScanResult } from './use-search.ts'
 import { plural } from '../../../../src-main/shared/text/numbers.ts'
@@ -13,10 +16,11 @@ const refreshMs = 5_000
 /** Each poll of a topic set looks up all its partitions. */
 const refreshMsPerPartition = 20
 
+/** While Live is on, there is nothing new to offer. */
 function useNewRecords(scan: ScanResult): CallState<NewRecords> {
   const { request } = scan
   const { connection, partitions, isolation, start, untilMs } = request
-  const after = findExtensionStart(scan)
+  const after = useContext(OpenEndContext)?.isLive === true ? null : findExtensionStart(scan)
   const range = after && { connection, isolation, start, untilMs, after }
   const input =
     'topics' in request ? { topics: request.topics } : { topic: request.topic, partitions: partitions && [...partitions] }
@@ -29,6 +33,8 @@ function useNewRecords(scan: ScanResult): CallState<NewRecords> {
 
 export function NewRecordsButton({ scan }: { readonly scan: ScanResult }) {
   const { data, failure } = useNewRecords(scan)
+  const openEnd = useContext(OpenEndContext)
+  if (openEnd?.isLive === true) return null
   if (failure !== undefined)
     return (
       <span className="cut" title={failure.message}>
@@ -42,6 +48,8 @@ export function NewRecordsButton({ scan }: { readonly scan: ScanResult }) {
       </Button>
     )
   if (data === undefined || data.inRange === 0) return null
+  // The count would include the records that Live has listed.
+  if (openEnd !== null) return <Button onClick={openEnd.readAgain}>{messageTexts.toolbar.refresh}</Button>
   if (scan.request.filter !== null) return <ExtendButton scan={scan} label={words.search(data.inRange)} />
   // One page of the newest records might not reach back to the loaded ones.
   const load = () => (scan.isNewestFirst ? startScan(scan.handle, scan.request) : extendScan(scan.handle))

@@ -65,8 +65,8 @@ export interface SearchInput extends Pick<PlannedSearch, 'awaitsPlan' | 'planFai
   readonly context: ListContext
   /** The fields that the table shows as columns. The scan has to read them for each hit. */
   readonly fields: readonly string[]
-  /** In the live view, the filter applies to new records instead of starting a scan. */
-  readonly isLive: boolean
+  /** A cleared list has no stored rows to scan. */
+  readonly isCleared: boolean
 }
 
 /** The numbers of hits at which the user can have a scan stop. */
@@ -82,7 +82,7 @@ export const useSearchOptions = () => useRemembered('scan.options', defaultOptio
  */
 export function useSearch(
   { list, changeList }: ListProps,
-  { context, fields, isLive, awaitsPlan, planFailure }: SearchInput,
+  { context, fields, isCleared, awaitsPlan, planFailure }: SearchInput,
 ): Searching {
   const { search, fieldFilters } = list
   const setSearch = (next: Search) => changeList({ search: next })
@@ -114,8 +114,8 @@ export function useSearch(
   const filter = useMemo(() => combineFilters([submittedFilter, ...fieldFilters]), [submittedFilter, fieldFilters])
   const queryFields = useMemo(() => listFields(activeQuery?.text ?? ''), [activeQuery?.text])
   const request = useMemo(
-    () => (filter === null || isLive ? null : { ...context, filter, hitsMax, fields: appendColumnPaths(fields, queryFields) }),
-    [filter, isLive, context, hitsMax, fields, queryFields],
+    () => (filter === null || isCleared ? null : { ...context, filter, hitsMax, fields: appendColumnPaths(fields, queryFields) }),
+    [filter, isCleared, context, hitsMax, fields, queryFields],
   )
   // An edit can deactivate the query, but `search.submitted` stays until the field is emptied. Until then, the edit may be undone.
   const keepsHits = search.submitted !== null

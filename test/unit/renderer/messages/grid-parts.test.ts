@@ -4,11 +4,11 @@ import { parseTypedChain } from '../../../../src-renderer/common/decoders/decode
 import { decoderTitle } from '../../../../src-renderer/common/decoders/decoder-choice.ts'
 import {
   describeUnlisted,
-  emptyLive,
+  emptyOpenEnd,
   liveRowsMax,
   locateSkips,
   withTailItem,
-} from '../../../../src-renderer/features/messages/live/live-buffer.ts'
+} from '../../../../src-renderer/features/messages/live/open-end.ts'
 import { markParts, textPattern } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
 import { formatNoteInZone } from '../../../../src-renderer/features/messages/grid/zoned-note.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
@@ -112,9 +112,9 @@ describe('the choice of a start', () => {
   })
 })
 
-describe('the live buffer', () => {
+describe('the open end', () => {
   it('keeps the latest rows, and counts all of them', () => {
-    let live = withTailItem(emptyLive, { kind: 'ready', partitions: [0], from: [0] })
+    let live = withTailItem(emptyOpenEnd, { kind: 'ready', from: [] })
     for (let page = 0; page < 12; page += 1) {
       const rows = Array.from({ length: 1_000 }, (_, index) => row(0, page * 1_000 + index))
       live = withTailItem(live, {
@@ -124,7 +124,7 @@ describe('the live buffer', () => {
         skipped: [{ partition: 1, fromOffset: page * 39_000, toOffset: (page + 1) * 39_000 }],
         explanation: { terms: [], hints: [] },
         seenTotal: (page + 1) * 40_000,
-        next: [0],
+        next: [],
         heldBytes: 9,
         settled: [],
         coverage: { gaps: [] },

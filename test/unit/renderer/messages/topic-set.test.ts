@@ -3,13 +3,12 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { noExplanation } from '../../../../src-main/shared/query/explanation.ts'
 import { parseWindow } from '../../../../src-renderer/app/tabs/saved-window.ts'
 import {
-  clearBuffer,
-  emptyLive,
-  type LiveBuffer,
+  emptyOpenEnd,
+  type OpenEnd,
   liveRowsMax,
   locateSkips,
   withTailItem,
-} from '../../../../src-renderer/features/messages/live/live-buffer.ts'
+} from '../../../../src-renderer/features/messages/live/open-end.ts'
 import { measureWaits, summarizeMatches } from '../../../../src-renderer/features/messages/topic-set/match-waits.ts'
 import { routeFromLink, toLinkPage } from '../../../../src-renderer/navigation/link-route.ts'
 import { routeFromHash, routeToHash } from '../../../../src-renderer/navigation/route.ts'
@@ -30,9 +29,9 @@ it('names the longest wait of a complete result, and ignores unusable timestamps
   expect(summarizeMatches(rows, waits, { isPartial: true }).detail).not.toContain('longest')
 })
 
-it('drops only the busiest topic’s rows from Live, keeps dividers in place, and counts afresh after Clear', () => {
+it('drops only the busiest topic’s rows from Live, and keeps dividers in place', () => {
   let seenTotal = 0
-  const add = (buffer: LiveBuffer, rows: RecordRow[], skippedCount = 0) => {
+  const add = (buffer: OpenEnd, rows: RecordRow[], skippedCount = 0) => {
     const seen = rows.length + skippedCount
     const skipped = skippedCount === 0 ? [] : [{ topic: 'busy', partition: 0, fromOffset: 0, toOffset: skippedCount }]
     seenTotal += seen
@@ -41,11 +40,11 @@ it('drops only the busiest topic’s rows from Live, keeps dividers in place, an
   }
   const quiet = [0, 1].map(offset => row(0, offset, { topic: 'quiet' }))
   const busy = Array.from({ length: liveRowsMax }, (_, offset) => row(0, offset, { topic: 'busy' }))
-  const buffer = add(add(emptyLive, [...quiet, ...busy.slice(0, 5)]), busy.slice(5), 7)
+  const buffer = add(add(emptyOpenEnd, [...quiet, ...busy.slice(0, 5)]), busy.slice(5), 7)
   expect(buffer.rows).toHaveLength(liveRowsMax)
   expect(buffer.rows.slice(0, 3)).toEqual([...quiet, busy[2]])
   expect(locateSkips(buffer, buffer.rows).map(({ index }) => buffer.rows[index])).toEqual([busy[5]])
-  expect(add(clearBuffer(buffer), quiet)).toMatchObject({ rows: quiet, seenTotal: 2, skips: [] })
+  expect(buffer.droppedRanges).toEqual([{ topic: 'busy', partition: 0, fromOffset: 0, toOffset: 2 }])
 })
 
 it.each([{ kind: 'all' }, { kind: 'names', names: ['a', 'query'] }, { kind: 'pattern', pattern: 'a/?,.*' }] as const)(

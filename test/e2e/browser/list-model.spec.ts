@@ -1,0 +1,235 @@
+// Covers: src-renderer/features/messages/live/use-live.ts
+// Drives Messages through seeded sequences of steps. After each, its rows must be those of a naive model.
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, type Page } from '@playwright/test'
+import fc from 'fast-check'
+import { messagesTable, openWorkbench, queryInput, showPage, workbench } from '../../helpers/app/browser-workbench.ts'
+import { test } from '../../helpers/app/shared-serve.ts'
+import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+
+interface Sent {
+  readonly key: string
+  readonly topic: string
+  readonly colour: string
+}
+
+class ListModel {
+  readonly sent: Sent[] = []
+  readonly muted = new Set<string>()
+  range: 'newest' | 'oldest' | 'cleared' = 'newest'
+  query = ''
+  isLive = false
+  hasOpenEnd = false
+  readonly #isSet: boolean
+  /** The list has the records from the first index up to the second. */
+  #from = 0
+  #to = 0
+
+  constructor(isSet: boolean) {
+    this.#isSet = isSet
+  }
+
+  get keys(): string[] {
+    const isListed = ({ topic, colour }: Sent) => !this.muted.has(topic) && colour.includes(this.query)
+    return this.sent.slice(this.#from, this.#to).flatMap(it => (isListed(it) ? it.key : []))
+  }
+
+  /** The pages of one topic show new records by themselves, unless Live has taken that over. */
+  add(record: Sent): void {
+    this.sent.push(record)
+    if (this.isLive || (!this.#isSet && this.query === '' && !this.hasOpenEnd)) this.catchUp()
+  }
+
+  catchUp(): void {
+    this.#to = this.sent.length
+  }
+
+  readAgain(): void {
+    this.catchUp()
+    const isReadFromNewest = this.range === 'newest' && !(this.#isSet && this.query !== '')
+    this.hasOpenEnd = this.isLive || (this.hasOpenEnd && !isReadFromNewest)
+  }
+
+  choose(range: ListModel['range']): void {
+    this.range = range
+    this.isLive = range === 'cleared'
+    this.hasOpenEnd = this.isLive
+    this.#from = range === 'cleared' ? this.sent.length : 0
+    this.catchUp()
+  }
+}
+
+const colours = ['teal', 'pink']
+const headerNames = ['h0', 'h1', 'h2', 'h3']
+/** With more, some rows would not be drawn. */
+const recordsMax = 60
+const stepCount = Number(process.env.LIST_MODEL_STEPS ?? 45)
+const seed = Number(process.env.LIST_MODEL_SEED ?? 1)
+
+const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
+const keyCells = (page: Page) => messagesTable(page).locator('[role=gridcell][data-column="key"]')
+
+test.use({ viewport: { width: 1_600, height: 2_400 } })
+
+for (const topics of [['single'], ['set-a', 'set-b', 'set-c']])
+  test(`the rows and the export of ${topics.join()} equal a model’s`, async ({ page, serve }) => {
+    test.slow()
+    const isSet = topics.length > 1
+    const kafka = createTestKafka(serve.bootstrap)
+    const [admin, producer] = [kafka.admin(), kafka.producer()]
+    await Promise.all([admin.connect(), producer.connect()])
+    await createTopics(
+      admin,
+      topics.map(topic => ({ topic, numPartitions: 2, replicationFactor: 1 })),
+    )
+    const model = new ListModel(isSet)
+    const unusedHeaders = [...headerNames]
+    const listAddress = isSet ? '#/local/messages/pattern/set-.*' : '#/local/topic/single/messages'
+    const pick = <Item>(items: readonly Item[], choice: number) => items[choice % items.length] as Item
+    let fileCount = 0
+    let hasTextDecoder = false
+
+    async function produce(choice: number): Promise<void> {
+      for (let index = 0; index < 2 && model.sent.length < recordsMax; index += 1) {
+        const [key, topic, colour] = [
+          `K-${model.sent.length}`,
+          pick(topics, choice + index),
+          pick(colours, (choice >> 2) + index),
+        ]
+        const lateMs = choice % 5 === 0 ? 3_600_000 : 0
+        const headers = Object.fromEntries(headerNames.map(name => [name, 'x']))
+        const message = { key, value: colour, partition: (choice >> 4) % 2, timestamp: String(Date.now() - lateMs), headers }
+        await producer.send({ topic, messages: [message] })
+        model.add({ key, topic, colour })
+      }
+    }
+
+    /** Each step does nothing if its control is not on the page. */
+    const steps: Record<string, (choice: number) => Promise<void>> = {
+      produce,
+      'produce again': produce,
+      async query(choice) {
+        const query = pick([...colours, ''], choice)
+        if (query === model.query) return
+        await queryInput(page).fill(query)
+        if (query !== '') await queryInput(page).press('Enter')
+        model.query = query
+        model.readAgain()
+      },
+      async range(choice) {
+        await workbench(page).startAt(pick(['Newest', 'Oldest'] as const, choice))
+        model.choose(pick(['newest', 'oldest'] as const, choice))
+      },
+      async live() {
+        await click(page, 'Live')
+        model.isLive = !model.isLive
+        model.hasOpenEnd = true
+        if (model.isLive) model.catchUp()
+      },
+      // The record lies where the stored rows end and Live begins.
+      async 'live while producing'(choice) {
+        if (model.isLive) return
+        await Promise.all([steps.live?.(choice), produce(choice)])
+        model.catchUp()
+      },
+      async clear() {
+        if (!model.isLive) return
+        await click(page, 'Clear')
+        await expect(keyCells(page)).toHaveCount(0)
+        model.choose('cleared')
+      },
+      async column() {
+        const header = model.keys.length === 0 ? undefined : unusedHeaders.pop()
+        if (header === undefined) return
+        await keyCells(page).first().click({ button: 'right' })
+        await page.getByRole('menuitem', { name: 'Add column', exact: true }).click()
+        await page.getByRole('menuitem', { name: `header.${header}` }).click()
+        model.readAgain()
+      },
+      async decoder() {
+        if (isSet) return
+        hasTextDecoder = !hasTextDecoder
+        await click(page, 'View')
+        await page.getByRole('combobox', { name: 'Value decoder' }).click()
+        await page
+          .getByRole('option', { name: hasTextDecoder ? /^Text/ : /^Auto/ })
+          .first()
+          .click()
+        await page.getByRole('dialog', { name: 'View' }).press('Escape')
+        model.readAgain()
+      },
+      async mute(choice) {
+        const buttons = await page.getByRole('button', { name: /^Mute / }).all()
+        if (buttons.length === 0 || !model.isLive) return
+        const name = (await pick(buttons, choice).getAttribute('aria-label')) ?? ''
+        await click(page, name)
+        const topic = name.slice('Mute '.length)
+        if (!model.muted.delete(topic)) model.muted.add(topic)
+      },
+      async 'another tab'(choice) {
+        const { hash } = new URL(page.url())
+        await showPage(page, '#/local/overview')
+        await expect(messagesTable(page)).toBeHidden()
+        await produce(choice)
+        await showPage(page, hash)
+      },
+      async reload() {
+        await page.reload()
+        model.readAgain()
+      },
+      async 'saved view'() {
+        const name = `${topics[0]}-${(fileCount += 1)}`
+        await page.getByRole('button', { name: /^Saved views/ }).click()
+        await page.getByRole('menuitem', { name: 'Save this view…' }).click()
+        await page.getByRole('dialog').getByRole('textbox').fill(name)
+        await page.keyboard.press('Enter')
+        await expect(page.getByRole('dialog')).toBeHidden()
+        await showPage(page, `${listAddress}/view/${name}`)
+        await expect(page).not.toHaveURL(/\/view\//)
+        const { range, isLive } = model
+        model.choose(range)
+        model.isLive ||= isLive
+        model.readAgain()
+      },
+      async export() {
+        if (model.keys.length === 0 || !model.hasOpenEnd) return
+        const name = `${topics[0]}-${(fileCount += 1)}.jsonl`
+        await page
+          .getByRole('group', { name: 'About these rows' })
+          .getByRole('button', { name: /^Export/ })
+          .click()
+        await page.getByRole('menuitem', { name: 'Export…' }).click()
+        await page.getByRole('radio', { name: /listed record/ }).check()
+        await page.getByRole('dialog').getByRole('textbox').fill(name)
+        await page.keyboard.press('Enter')
+        await expect(page.getByRole('dialog')).toContainText(/Exported \d+ record/)
+        await page.keyboard.press('Escape')
+        const exported = (await readFile(join(serve.dataFolder, 'exports', name), 'utf8')).match(/K-\d+/g)
+        expect(exported).toEqual(await keyCells(page).allTextContents())
+      },
+    }
+
+    async function expectModel(): Promise<void> {
+      await expect(page.getByRole('button', { name: 'Live', exact: true })).toHaveAttribute('aria-pressed', String(model.isLive))
+      if (model.isLive)
+        await expect(page.getByRole('group', { name: 'Live tail' }).getByText('live', { exact: true })).toBeVisible()
+      await expect.poll(async () => (await keyCells(page).allTextContents()).toSorted()).toEqual(model.keys.toSorted())
+    }
+
+    for (const choice of [0, 21, 42]) await produce(choice)
+    model.catchUp()
+    await openWorkbench(page, serve.workbench)
+    await showPage(page, listAddress)
+    await expectModel()
+    const sequence = fc.sample(fc.noBias(fc.tuple(fc.constantFrom(...Object.keys(steps)), fc.nat(999))), {
+      seed,
+      numRuns: stepCount,
+    })
+    for (const [index, [name, choice]] of sequence.entries())
+      await test.step(`${index}: ${name} ${choice}`, async () => {
+        await steps[name]?.(choice)
+        await expectModel()
+      })
+    await Promise.all([admin.disconnect(), producer.disconnect()])
+  })
