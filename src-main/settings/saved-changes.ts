@@ -6,13 +6,14 @@ import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, 
 import { badInput, refused } from '../base/failures.ts'
 import { messageOf } from '../base/process/process-end.ts'
 import { YamlFields } from '../base/yaml/yaml-fields.ts'
-import type { SavedRecord, SavedSearch, AnySavedView } from '../contract/calls/saved.ts'
+import type { SavedRecord, SavedSearch, AnySavedView, SavedView } from '../contract/calls/saved.ts'
 import { isOnlyQuery, searchToView } from '../shared/fields/saved-view.ts'
 import {
   clusterSections,
   entriesMax,
   findSyntaxFormat,
   formatWithCluster,
+  formatWithListSettings,
   formatWithSchemaFields,
   formatWithSchemaVersions,
   formatWithTopicSets,
@@ -33,17 +34,37 @@ interface Change<List extends keyof Lists, Entry> {
   readonly after: Entry | null
 }
 
-export type SavedChange = Change<'records', SavedRecord> | Change<'searches', SavedSearch> | Change<'views', AnySavedView>
+interface ViewChange extends Change<'views', AnySavedView> {
+  /** For a caller that does not know `ListSettings`: the changed view keeps those that it has in the file. */
+  readonly keepsListSettings?: true
+}
+
+export type SavedChange = Change<'records', SavedRecord> | Change<'searches', SavedSearch> | ViewChange
 
 /** Returns the text with one entry added, changed or deleted. The other entries and the comments stay. */
-export function changeSaved(text: string, { list, before, after }: SavedChange): string {
+export function changeSaved(text: string, change: SavedChange): string {
+  if (change.list === 'views') return changeView(text, change.keepsListSettings ? addListSettings(text, change) : change)
+  const { list, before, after } = change
   if (list === 'records') return changeEntry(text, list, before && formatSavedRecord(before), after && formatSavedRecord(after))
-  if (list === 'views') return changeView(text, before, after)
   return changeEntry(text, list, before && formatView(searchToView(before)), after && formatView(searchToView(after)))
 }
 
+function addListSettings(text: string, change: ViewChange): ViewChange {
+  const { before, after } = change
+  const stored = readLists(parseAsText(text)).views.find(({ name }) => name === before?.name)
+  if (before === null || stored === undefined) return change
+  const { live, shownColumns, hiddenColumns } = stored
+  // New columns replace the automatic ones, and a new range replaces the start at new records.
+  const addTo = (view: SavedView): AnySavedView => ({
+    ...view,
+    ...(view.columns === null && { shownColumns, hiddenColumns }),
+    live: live === 'only-new' && (view.from ?? view.until ?? view.offset) !== null ? true : live,
+  })
+  return { ...change, before: addTo(before), after: after && addTo(after) }
+}
+
 /** A view that consists only of a query is stored in the list `searches`, which earlier releases can read too. */
-function changeView(text: string, before: AnySavedView | null, after: AnySavedView | null): string {
+function changeView(text: string, { before, after }: ViewChange): string {
   if (after !== null) assertReadable(after)
   const { searches } = readLists(parseAsText(text))
   if (before === null) {
@@ -171,8 +192,8 @@ function updateFormat(document: Document, changedList: keyof Lists, { records, s
   const format = Number(document.get('format'))
   const isLastViewGone = changedList === 'views' && views.length === 0
   if (isLastViewGone) document.delete('views')
-  const mayLower =
-    format === formatWithSchemaFields || format === formatWithTopicSets || (isLastViewGone && format !== formatWithCluster)
+  const isSyntaxFormat = [formatWithSchemaFields, formatWithTopicSets, formatWithListSettings].includes(format)
+  const mayLower = isSyntaxFormat || (isLastViewGone && format !== formatWithCluster)
   if (mayLower || neededFormat > format) document.set('format', String(neededFormat))
 }
 

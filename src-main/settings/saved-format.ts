@@ -13,7 +13,7 @@ import { parseYaml } from '../base/yaml/yaml-document.ts'
 import { FieldError, YamlFields } from '../base/yaml/yaml-fields.ts'
 import type { AnySavedView, TopicSetView, SavedEntries, SavedRecord, SavedView, SavedWarning } from '../contract/calls/saved.ts'
 import { savedNameCharsMax } from '../contract/limits.ts'
-import { searchToView, usesNewerSyntax, usesTopicSets } from '../shared/fields/saved-view.ts'
+import { searchToView, usesListSettings, usesNewerSyntax, usesTopicSets } from '../shared/fields/saved-view.ts'
 import { readRecord } from './saved-record-format.ts'
 import { readView } from './saved-view-format.ts'
 
@@ -26,8 +26,10 @@ export const formatWithSchemaFields = 4
 export const formatWithCluster = 5
 /** See `usesTopicSets`. */
 export const formatWithTopicSets = 6
+/** See `usesListSettings`. */
+export const formatWithListSettings = 7
 export const clusterSections = ['cluster', 'topics', 'schemas', 'seeds']
-const newestFormat = formatWithTopicSets
+export const newestFormat = formatWithListSettings
 const formatNumberMax = 1_000
 export const entriesMax = 1_000
 /** Lets every entry of a list use the same anchor. */
@@ -138,7 +140,7 @@ function listFormatWarnings({ document, findLine }: ParsedFile, { views, searche
   return [...views, ...searches].flatMap(view => {
     const format = findSyntaxFormat(view)
     if (Number(document.get('format')) >= format) return []
-    const release = format === formatWithTopicSets ? 'An earlier Brokerbench' : 'Brokerbench 0.4.0'
+    const release = format >= formatWithTopicSets ? 'An earlier Brokerbench' : 'Brokerbench 0.4.0'
     const message = `line ${findLine(['format'])}: ${release} does not understand this view. Write "format: ${format}".`
     return { list: 'views', name: view.name, message }
   })
@@ -146,6 +148,7 @@ function listFormatWarnings({ document, findLine }: ParsedFile, { views, searche
 
 /** Returns the format number that the content of a view or search needs. */
 export function findSyntaxFormat(view: AnySavedView): number {
+  if (usesListSettings(view)) return formatWithListSettings
   if (usesTopicSets(view)) return formatWithTopicSets
   return usesNewerSyntax(view) ? formatWithSchemaFields : oldestFormat
 }

@@ -4,7 +4,14 @@ import type { z } from 'zod'
 import { FieldError, YamlFields } from '../base/yaml/yaml-fields.ts'
 import { topicName } from '../contract/calls/common.ts'
 import { decoder } from '../contract/calls/records.ts'
-import { type AnySavedView, savedView, type SavedView, topicSetView, type TopicSetView } from '../contract/calls/saved.ts'
+import {
+  type AnySavedView,
+  anyView,
+  type ListSettings,
+  savedView,
+  type SavedView,
+  type TopicSetView,
+} from '../contract/calls/saved.ts'
 import { viewOrder, type ViewOrder } from '../contract/calls/view-layout.ts'
 import { resolveView, validationTime } from '../shared/fields/saved-view.ts'
 import { columnsMax, builtInColumnNames, findColumnSource } from '../contract/fields/column-path.ts'
@@ -12,7 +19,7 @@ import type { TopicSet } from '../contract/topic-set.ts'
 import { compileWholeMatch, normalizeTopicPattern } from '../shared/text/topic-pattern.ts'
 import { topicFieldName } from '../contract/fields/record-field.ts'
 
-export const viewFields = [...Object.keys(topicSetView.shape), 'include']
+export const viewFields = [...Object.keys(anyView.shape), 'include']
 const listItemsMax = 10_000
 /** An error message quotes at most this much of an invalid value. */
 const quotedCharsMax = 60
@@ -28,6 +35,7 @@ export function readView(entry: YamlFields, name: string): AnySavedView {
   const topic = entry.has('topic') ? readValid(entry, 'topic', topicName, 'a topic name') : null
   const set = readSetFields(entry)
   if (topic === null && set === undefined && query === '') entry.refuse('topic', 'A view needs "topic" or "query".')
+  const builtInNames = set === undefined ? builtInColumnNames : [...builtInColumnNames, topicFieldName]
   const view: AnySavedView = {
     name,
     topic,
@@ -37,7 +45,9 @@ export function readView(entry: YamlFields, name: string): AnySavedView {
     isolation: readIsolation(entry),
     query,
     caseSensitive: entry.flag('caseSensitive'),
-    columns: readColumns(entry, set === undefined ? builtInColumnNames : [...builtInColumnNames, topicFieldName]),
+    columns: readColumns(entry, 'columns', builtInNames),
+    ...readColumnChoices(entry, builtInNames),
+    ...readLive(entry),
     order: entry.has('order') ? readOrder(entry) : null,
     keyDecoder: readDecoder(entry, 'keyDecoder'),
     valueDecoder: readDecoder(entry, 'valueDecoder'),
@@ -45,7 +55,7 @@ export function readView(entry: YamlFields, name: string): AnySavedView {
   const resolved = resolveView(view, validationTime)
   if ('problem' in resolved) entry.refuse(resolved.field, `"${resolved.field}" is invalid: ${resolved.problem}`)
   // The API's schema has further limits. A view beyond them could be opened, but the calls to rename or delete it would be rejected.
-  const [issue] = (set === undefined ? savedView : topicSetView).safeParse(view).error?.issues ?? []
+  const [issue] = anyView.safeParse(view).error?.issues ?? []
   if (issue === undefined) return view
   const field = String(issue.path[0])
   return entry.refuse(field, `"${field}" is invalid: ${issue.message}`)
@@ -54,9 +64,10 @@ export function readView(entry: YamlFields, name: string): AnySavedView {
 const readDecoder = (entry: YamlFields, field: string) =>
   entry.has(field) ? readValid(entry, field, decoder, 'a decoder, such as avro, base64>json, schema:NAME or custom:NAME') : 'auto'
 
-function readSetFields(entry: YamlFields): Pick<TopicSetView, 'topics' | 'decoders'> | undefined {
+function readSetFields(entry: YamlFields): Pick<TopicSetView & ListSettings, 'topics' | 'decoders' | 'muted'> | undefined {
   if (!entry.has('topics') && !entry.has('include')) {
-    if (entry.has('decoders')) entry.refuse('decoders', '"decoders" needs "topics" or "include".')
+    const ofSet = ['decoders', 'muted'].find(field => entry.has(field))
+    if (ofSet !== undefined) entry.refuse(ofSet, `"${ofSet}" needs "topics" or "include".`)
     return undefined
   }
   const ofOneTopic = ['topic', 'offset', 'partitions', 'keyDecoder', 'valueDecoder'].find(field => entry.has(field))
@@ -70,13 +81,17 @@ function readSetFields(entry: YamlFields): Pick<TopicSetView, 'topics' | 'decode
       valueDecoder: readDecoder(fields, 'valueDecoder'),
     }
   })
-  return { topics: entry.has('include') ? readPattern(entry) : readTopics(entry), decoders }
+  const muted = readTopicNames(entry, 'muted')
+  return { topics: entry.has('include') ? readPattern(entry) : readTopics(entry), decoders, ...(muted && { muted }) }
 }
+
+const readTopicNames = (entry: YamlFields, field: string) =>
+  readItems(entry, field, name => topicName.safeParse(name).success, 'topic names')
 
 function readTopics(entry: YamlFields): TopicSet {
   const { topics } = entry.values
   if (topics === 'all') return { kind: 'all' }
-  const names = Array.isArray(topics) ? readItems(entry, 'topics', it => topicName.safeParse(it).success, 'topic names') : null
+  const names = Array.isArray(topics) ? readTopicNames(entry, 'topics') : null
   return names === null
     ? entry.refuse('topics', '"topics" must be all, or a list such as [orders, payments].')
     : { kind: 'names', names }
@@ -122,12 +137,31 @@ function readPartitions(entry: YamlFields): number[] | null {
   return items && [...new Set(items.map(Number))]
 }
 
-function readColumns(entry: YamlFields, builtInNames: readonly string[]): string[] | null {
+function readColumns(entry: YamlFields, field: string, builtInNames: readonly string[]): string[] | null {
   const isColumn = (item: string) => findColumnSource(item) !== undefined
-  const columns = readItems(entry, 'columns', isColumn, 'fields, such as [timestamp, key, customer.city]')
+  const columns = readItems(entry, field, isColumn, 'fields, such as [timestamp, key, customer.city]')
   const fieldColumns = columns?.filter(column => !builtInNames.includes(column)) ?? []
-  if (fieldColumns.length > columnsMax) entry.refuse('columns', `A view has at most ${columnsMax} columns for fields.`)
+  if (fieldColumns.length > columnsMax) entry.refuse(field, `A view has at most ${columnsMax} columns for fields.`)
   return columns
+}
+
+function readColumnChoices(entry: YamlFields, builtInNames: readonly string[]): ListSettings {
+  const field = ['shownColumns', 'hiddenColumns'].find(name => entry.has(name))
+  if (field !== undefined && entry.has('columns')) entry.refuse(field, `Give "columns" or "${field}", not both.`)
+  const shownColumns = readColumns(entry, 'shownColumns', builtInNames)
+  const hiddenColumns = readColumns(entry, 'hiddenColumns', builtInNames)
+  const inBoth = hiddenColumns?.find(column => shownColumns?.includes(column))
+  if (inBoth !== undefined) entry.refuse('hiddenColumns', `"${inBoth}" is also in "shownColumns". Remove it from one list.`)
+  return { ...(shownColumns && { shownColumns }), ...(hiddenColumns && { hiddenColumns }) }
+}
+
+function readLive(entry: YamlFields): ListSettings {
+  const word = entry.word('live', ['true', 'false', 'only-new'], 'false')
+  if (word !== 'only-new') return word === 'true' ? { live: true } : {}
+  const rangeField = ['from', 'until', 'offset'].find(field => entry.has(field))
+  if (rangeField !== undefined)
+    entry.refuse('live', `A view of only new records cannot have "${rangeField}". Write "live: true".`)
+  return { live: word }
 }
 
 /** The direction is required, because `newest` or `-total` would otherwise be taken for a field. */
@@ -146,11 +180,15 @@ export const formatView = (view: AnySavedView): Readonly<Record<keyof AnySavedVi
   from: view.from ?? undefined,
   until: view.until ?? undefined,
   offset: view.offset ?? undefined,
+  live: view.live === undefined ? undefined : String(view.live),
+  muted: view.muted,
   partitions: view.partitions?.map(String),
   isolation: view.isolation === 'read-committed' ? undefined : view.isolation,
   query: view.query === '' ? undefined : view.query,
   caseSensitive: view.caseSensitive ? 'true' : undefined,
   columns: view.columns ?? undefined,
+  shownColumns: view.shownColumns,
+  hiddenColumns: view.hiddenColumns,
   order: view.order === null ? undefined : `${view.order.by} ${view.order.descending ? 'desc' : 'asc'}`,
   keyDecoder: view.keyDecoder === 'auto' ? undefined : view.keyDecoder,
   valueDecoder: view.valueDecoder === 'auto' ? undefined : view.valueDecoder,

@@ -180,6 +180,17 @@ it("applies a view's columns, order and decoders in an export and in browse", as
   expect(readExport().map(line => line.split(',', 2).join())).toEqual(['\uFEFFtopic,partition', 'text,1', 'avro,1'])
 })
 
+it("leaves out a view's muted topics in browse, unless the command names the topics", async () => {
+  const view = { topics: toSet('avro', 'text'), query: 'offset:0 partition:1', columns: ['key'], live: 'only-new' as const }
+  await bench.call('saved.changeAnyView', { before: null, after: { ...view, name: 'Quiet', muted: ['text'] } })
+  await bench.call('saved.changeAnyView', { before: null, after: { ...view, name: 'Silent', muted: ['text', 'avro'] } })
+  const { stdout, stderr } = await run('browse', '--view', 'Quiet')
+  expect(splitLines(stdout)).toEqual(['[topic]\tKey', 'avro\tk1'])
+  expect(stderr).toContain('muted topics: text')
+  expect((await run('browse', 'avro,text', '--view', 'Quiet')).stdout).toContain('text\tk1')
+  expect(await run('browse', '--view', 'Silent')).toMatchObject({ status: 1, stderr: expect.stringContaining('are muted') })
+})
+
 it('names a topic that cannot be read, and keeps the others', async () => {
   const failed = { status: 1, stderr: expect.stringContaining('missing could not be read') }
   expect(await run('browse', 'text,missing', '--newest', '1')).toMatchObject({

@@ -51,7 +51,20 @@ export type SavedView = z.output<typeof savedView>
 export const topicSetView = savedView.extend(onTopicSet.pick({ topics: true, decoders: true }).shape)
 export type TopicSetView = z.output<typeof topicSetView>
 
-const anyView = savedView.extend({
+/** What a view can store from format 7. A field is missing unless it is set, and `saved.changeView` leaves it as it is. */
+const listSettings = z.object({
+  /** Adds records as they arrive. With `only-new`, the list starts empty. */
+  live: z.literal([true, 'only-new']).optional(),
+  /** The topics of a set that are left out. */
+  muted: z.array(topicName).min(1).max(10_000).readonly().optional(),
+  /** Instead of `columns`: the list chooses its columns automatically, apart from these two lists. */
+  shownColumns: viewColumns.optional(),
+  hiddenColumns: viewColumns.optional(),
+})
+export type ListSettings = z.output<typeof listSettings>
+
+export const anyView = savedView.extend({
+  ...listSettings.shape,
   topics: topicSetView.shape.topics.optional(),
   decoders: topicSetView.shape.decoders.unwrap().optional(),
 })
@@ -70,9 +83,9 @@ export interface SavedEntries {
   readonly records: readonly SavedRecord[]
   readonly searches: readonly SavedSearch[]
   /** The views of at most one topic, including those that are also listed in `searches`. */
-  readonly views: readonly SavedView[]
+  readonly views: readonly (SavedView & ListSettings)[]
   /** Missing if there are none. They share their names with `views`. */
-  readonly topicSetViews?: readonly TopicSetView[]
+  readonly topicSetViews?: readonly (TopicSetView & ListSettings)[]
   readonly warnings: readonly SavedWarning[]
 }
 
@@ -109,7 +122,7 @@ export const savedCalls = {
   'saved.watch': stream<SavedFileState>()(noInput, { writes: false }),
   'saved.changeRecord': call<null>()(createChangeSchema(savedRecord), { writes: false }),
   'saved.changeView': call<null>()(createChangeSchema(savedView), { writes: false }),
-  /** Like `saved.changeView`, but either entry may be a view of several topics. */
+  /** Like `saved.changeView`, but either entry may be a view of several topics, and have `ListSettings`. */
   'saved.changeAnyView': call<null>()(createChangeSchema(anyView), { writes: false, internal: true }),
   'saved.changeSearch': call<null>()(changeSearch, { writes: false }),
   'saved.useFile': call<null>()(useFile, { writes: false }),

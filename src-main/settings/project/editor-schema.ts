@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { topicConfigDefinitions } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { replaceFileSync } from '../../base/files/file-operations.ts'
 import { partEncodings, produceOneInput } from '../../contract/calls/records.ts'
-import { clusterSections, entriesMax, formatWithCluster, formatWithTopicSets, oldestFormat } from '../saved-format.ts'
+import { clusterSections, entriesMax, formatWithCluster, newestFormat, oldestFormat } from '../saved-format.ts'
 import { projectProperties, projectRanges } from './read-cluster.ts'
 import { declaredLevels, declaredSchemaTypes } from './read-schemas.ts'
 import { inlineRecordsMax, nonProjectEncodings } from './read-seeds.ts'
@@ -113,7 +113,7 @@ const savedRecord = describeRecord({ type: [...scalar.type, 'null'] }, partEncod
 const view = mapping(Object.fromEntries(viewFields.map(name => [name, {}])), ['name'])
 const search = mapping({ name: scalar, query: scalar, caseSensitive: { type: 'boolean' } }, ['name', 'query'])
 const sections = {
-  format: { type: 'integer', minimum: oldestFormat, maximum: formatWithTopicSets },
+  format: { type: 'integer', minimum: oldestFormat, maximum: newestFormat },
   cluster,
   topics: list({ anyOf: [topicName, topic] }, 'Topics to create.'),
   schemas: list(schema, 'Schemas to register, in this order.'),

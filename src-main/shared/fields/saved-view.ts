@@ -34,6 +34,7 @@ export const searchToView = ({ name, query, caseSensitive }: SavedSearch): Saved
 export const isOnlyQuery = (view: AnySavedView): boolean =>
   view.topics === undefined &&
   view.query !== '' &&
+  !usesListSettings(view) &&
   Object.entries(defaults).every(([name, value]) => view[name as keyof SavedView] === value)
 
 /** Times such as `-30d` can be validated with a fixed date as the current time. */
@@ -52,6 +53,10 @@ export function usesNewerSyntax(view: SavedView): boolean {
 /** Releases from before topic sets would reject such a view, or search for `[topic]:orders` as text. */
 export const usesTopicSets = (view: AnySavedView): boolean =>
   view.topics !== undefined || listUsedFields(view).some(field => field?.root === 'topic')
+
+/** Whether a view has any of the `ListSettings`, which 0.6.0 does not know. */
+export const usesListSettings = ({ live, muted, shownColumns, hiddenColumns }: AnySavedView): boolean =>
+  (live ?? muted ?? shownColumns ?? hiddenColumns) !== undefined
 
 function listUsedFields({ query, columns, order }: SavedView) {
   const queryFields = listTerms(parseQuery(query).root).flatMap(({ term }) => (term.kind === 'condition' ? [term.field] : []))

@@ -144,7 +144,7 @@ records:
 
 describe('the file', () => {
   it.each([
-    ['format: 1', 'format: 7\nlater: true', 'line 2: This file has format 7, which needs a newer Brokerbench.'],
+    ['format: 1', 'format: 8\nlater: true', 'line 2: This file has format 8, which needs a newer Brokerbench.'],
     ['format: 1', 'services: {}', 'line 1: A file of saved records and views begins with "format: 1".'],
     ['key:', 'kye:', 'line 8: A record has no "kye". Did you mean "key"?'],
     ['007', '{{uuid}}', 'line 8: "key" must be a text (quote it'],

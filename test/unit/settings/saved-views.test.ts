@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest'
-import { savedView, type SavedView, topicSetView } from '../../../src-main/contract/calls/saved.ts'
+import {
+  type AnySavedView,
+  type ListSettings,
+  savedView,
+  type SavedView,
+  topicSetView,
+} from '../../../src-main/contract/calls/saved.ts'
 import { changeSaved } from '../../../src-main/settings/saved-changes.ts'
 import { parseSaved } from '../../../src-main/settings/saved-format.ts'
 
@@ -28,7 +34,7 @@ const lyon = savedView.parse({
   order: { by: 'total', descending: true },
   valueDecoder: 'base64>json',
 })
-const change = (text: string, before: SavedView | null, after: SavedView | null) =>
+const change = (text: string, before: AnySavedView | null, after: AnySavedView | null) =>
   changeSaved(text, { list: 'views', before, after })
 const withLyon = change(released, null, lyon)
 
@@ -146,8 +152,45 @@ it.each([
   ['topics: []', 'must be all, or a list'],
   ['include: "("', 'must be a regular expression'],
   ['topics: all, include: a', 'not both'],
+  ['topic: a, muted: [b]', '"muted" needs "topics" or "include"'],
+  ['topics: all, muted: [a b]', '"muted" must list topic names'],
+  ['topic: a, live: soon', '"live" must be'],
+  ['topic: a, live: only-new, from: -1h', 'cannot have "from"'],
+  ['topic: a, columns: [key], hiddenColumns: [size]', 'not both'],
+  ['topic: a, shownColumns: [key], hiddenColumns: [key]', '"key" is also in "shownColumns"'],
   ['topics: all, offset: 5', 'cannot have "offset"'],
   ['topics: all, decoders: [{ topic: a, valueDecoder: ./run.js }]', 'must be a decoder'],
 ])('rejects a view with %s', (fields, problem) => {
   expect(() => parseSaved(`format: 6\nviews: [{ name: A, ${fields} }]`)).toThrow(problem)
+})
+
+it.each<AnySavedView>([
+  { ...large, name: 'New', live: true },
+  { ...large, name: 'New', live: 'only-new' },
+  { ...large, name: 'New', shownColumns: ['size', 'customer.city'] },
+  { ...large, name: 'New', hiddenColumns: ['partition'] },
+  { ...ofSet({ kind: 'all' }), muted: ['007'] },
+])('has format 7 only while a view needs it (%#)', view => {
+  for (const original of [released, withLyon, 'format: 5\ntopics: [orders]\n']) {
+    const text = change(original, null, view)
+    const { views, topicSetViews = [], warnings } = parseSaved(text)
+    expect([text.includes('format: 7'), warnings]).toEqual([true, []])
+    expect([...views, ...topicSetViews]).toContainEqual(view)
+    expect(parseSaved(text.replace('format: 7', 'format: 6')).warnings).toMatchObject([{ name: view.name }])
+    expect(change(text, view, null)).toBe(original)
+  }
+})
+
+it("keeps the settings of format 7 through a released call's changes", () => {
+  const plain = savedView.parse({ name: 'New', topic: 'orders' })
+  const settings: ListSettings = { live: 'only-new', hiddenColumns: ['partition'] }
+  const text = change(withLyon, null, { ...plain, ...settings })
+  const changeAsReleased = (before: SavedView, after: SavedView | null) =>
+    changeSaved(text, { list: 'views', before, after, keepsListSettings: true })
+  expect(changeAsReleased(lyon, { ...lyon, name: 'Nice' })).toBe(text.replace('Lyon', 'Nice'))
+  expect(changeAsReleased(plain, { ...plain, name: 'Old' })).toBe(text.replace('New', 'Old'))
+  const edited = { ...plain, from: '-1h', columns: ['key'] }
+  expect(parseSaved(changeAsReleased(plain, edited)).views[1]).toEqual({ ...edited, live: true })
+  expect(changeAsReleased(plain, null)).toBe(withLyon)
+  expect(() => changeAsReleased(edited, null)).toThrow('has changed in the file')
 })

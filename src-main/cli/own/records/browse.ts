@@ -71,7 +71,10 @@ async function openRequestedView({ given, io }: Context): Promise<BrowsedView | 
 /** Decides which records to read. A topic or an option on the command line takes precedence over the saved view. */
 function planBrowse(context: Context, savedView: BrowsedView | undefined) {
   const { given, io } = context
-  const target = parseTopicOrSet(context, savedView?.view.topic ?? savedView?.view.topics)
+  const { topic, topics, muted } = savedView?.view ?? {}
+  const target = parseTopicOrSet(context, topic ?? (topics && { ...topics, muted }))
+  if (typeof target !== 'string' && target.muted !== undefined)
+    io.printError(`Note: the view leaves out its muted topics: ${target.muted.join(', ')}`)
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
   const selection = savedView?.selection ?? parseSelection(given, { newestMin: 0, onNote: printNotes(io) })
   if (typeof target !== 'string') assertAppliesToSet(selection)

@@ -22,11 +22,15 @@ export const topicSetOptions = {
 
 type Context = Pick<CommandContext<typeof topicSetOptions>, 'given' | 'rest'>
 
-/** `furtherWords` are the topics that follow the first after a space. Each may instead be the rest of an unquoted query. */
-export type TypedTopicSet = TopicSet & { readonly furtherWords?: readonly string[] }
+export type TypedTopicSet = TopicSet & {
+  /** The topics that follow the first after a space. Each may instead be the rest of an unquoted query. */
+  readonly furtherWords?: readonly string[]
+  /** The topics that a saved view leaves out. */
+  readonly muted?: readonly string[] | undefined
+}
 
 /** Returns the name of a single topic, or a set. A pattern is always a set, so that its output doesn't depend on the cluster. */
-export function parseTopicOrSet(context: Context, fallback?: string | TopicSet): string | TypedTopicSet {
+export function parseTopicOrSet(context: Context, fallback?: string | TypedTopicSet): string | TypedTopicSet {
   const { include, 'all-topics': isAll } = context.given
   const names = parseTopics(context)
   if ([names.length > 0, include !== undefined, isAll].filter(Boolean).length > 1)
@@ -86,8 +90,11 @@ export async function listDecodersOfSet(app: AppCalls, set: TypedTopicSet, given
   return { topics: { kind: 'names', names } as const, decoders: names.map(topic => ({ topic, ...toDecoderInput(given) })) }
 }
 
-export function requireTopics(names: string[], set: TopicSet): string[] {
-  if (names.length > 0) return names
+/** Returns the names that are not muted. Fails if none is left. */
+export function requireTopics(names: string[], set: TypedTopicSet): string[] {
+  const unmuted = names.filter(name => !set.muted?.includes(name))
+  if (unmuted.length > 0) return unmuted
+  if (names.length > 0) throw new CommandFailure('all topics of the view are muted; name the topics to read')
   if (set.kind !== 'pattern') throw new CommandFailure('the cluster has no topics, apart from internal ones')
   throw new CommandFailure(
     withoutControls(`no topic matches ${set.pattern}; a pattern must match the whole name, as in orders.*`),
