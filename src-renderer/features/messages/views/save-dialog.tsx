@@ -1,6 +1,12 @@
 import { type ReactNode, useState } from 'react'
 import type { SavedFileState, AnySavedView } from '../../../../src-main/contract/calls/saved.ts'
-import { searchToView, usesNewerSyntax, listAllViews, usesTopicSets } from '../../../../src-main/shared/fields/saved-view.ts'
+import {
+  searchToView,
+  usesNewerSyntax,
+  listAllViews,
+  usesListSettings,
+  usesTopicSets,
+} from '../../../../src-main/shared/fields/saved-view.ts'
 import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { decoderTitle } from '../../../common/decoders/decoder-choice.ts'
@@ -22,6 +28,7 @@ import type { Messages } from '../use-messages.ts'
 import { useOpenView } from './open-view.tsx'
 import { texts as savedViewTexts } from './texts.ts'
 import { summarizeView, describeViewTopics, isForAnyTopic } from './view-route.ts'
+import { toSavedColumns } from './view-columns.ts'
 import { pageToView } from './view-state.ts'
 import type { TopicSet } from '../../../../src-main/contract/topic-set.ts'
 import { tryCompilePattern } from '../../../navigation/topic-set.ts'
@@ -38,7 +45,7 @@ interface SaveViewDialogProps {
 }
 
 /**
- * Saves the state of the Messages page as a named view: its topic, range, query, columns and decoders. The user can instead save
+ * Saves the state of the Messages page as a named view: its topic, range, Live, query, columns and decoders. The user can instead save
  * only the query, which gives a plain search that applies to any topic.
  */
 export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDialogProps) {
@@ -87,7 +94,9 @@ function listUnsavedFilters({ fieldFilters, search }: Messages['searching']) {
 /** Returns the newest release that can read a shared file now, but not once it has this view. */
 function findExcludedRelease(file: SavedFileState, view: AnySavedView): string | undefined {
   const { isChosen: isSharedFile, views, searches } = file
-  if (!isSharedFile || listAllViews(file).some(usesTopicSets)) return undefined
+  if (!isSharedFile || listAllViews(file).some(usesListSettings)) return undefined
+  if (usesListSettings(view)) return '0.6.0'
+  if (listAllViews(file).some(usesTopicSets)) return undefined
   if (usesTopicSets(view)) return '0.5.0'
   if (views.some(usesNewerSyntax)) return undefined
   if (usesNewerSyntax(view)) return '0.4.0'
@@ -96,18 +105,17 @@ function findExcludedRelease(file: SavedFileState, view: AnySavedView): string |
 }
 
 function buildViewFromPage({ context, reading, searching, loadedRows, fields }: Messages, columns: ColumnsInView | null) {
-  const areColumnsSetByUser = fields.length > 0
-  const areColumnsSetByView = columns?.choice.layout.isComplete === true
-  // Otherwise the table chooses its columns from the loaded rows.
-  const areColumnsKnown = columns !== null && (areColumnsSetByUser || areColumnsSetByView || loadedRows.length > 0)
   const sortedBy = reading.sorting?.column
   // The table ignores a sort by a hidden column.
   const isSorted = sortedBy === 'time' || columns?.sortable.some(({ id }) => id === sortedBy) === true
+  const sorting = isSorted ? reading.sorting : null
+  const content = { hasStoredColumns: fields.length > 0, hasRows: loadedRows.length > 0, sortedBy: sorting?.column }
   const page = {
     ...reading,
-    sorting: isSorted ? reading.sorting : null,
+    sorting,
+    muted: 'topics' in context ? reading.muted.filter(topic => isInSet(context.topics, topic)) : [],
     search: searching.search,
-    columnIds: areColumnsKnown ? columns.exported.map(({ id }) => id) : null,
+    columns: columns === null ? { columns: null } : toSavedColumns(columns, content),
   }
   if ('topic' in context)
     return pageToView({ ...page, topic: context.topic, decoders: { key: context.keyDecoder, value: context.valueDecoder } })
@@ -125,9 +133,10 @@ function Summary({ view, startChoice }: { readonly view: AnySavedView; readonly 
   const { partitions, isolation, query, caseSensitive, columns, order, keyDecoder, valueDecoder } = view
   const timeZone = useTimeZone()
   const nowMs = useNow(minuteMs)
-  // A live view is saved as starting at the newest record.
-  const savedChoice: StartChoice = startChoice.kind === 'live' ? { ...startChoice, kind: 'newest' } : startChoice
-  const rangeText = describeRelativeRange(view, startChoice) ?? positionText(savedChoice, timeZone, nowMs)
+  const rangeText =
+    view.live === 'only-new'
+      ? labels.onlyNew
+      : (describeRelativeRange(view, startChoice) ?? positionText(startChoice, timeZone, nowMs))
   const joinPresent = (...parts: readonly (string | false)[]) => parts.filter(Boolean).join(', ')
   const recordsText = joinPresent(
     partitions !== null && partitionsText(partitions),
@@ -141,9 +150,13 @@ function Summary({ view, startChoice }: { readonly view: AnySavedView; readonly 
   const facts: (readonly [string, ReactNode])[] = [
     [labels.topic, describeViewTopics(view)],
     [labels.range, !isForAnyTopic(view) && rangeText],
+    [labels.live, view.live !== undefined && labels.liveOn],
+    [labels.muted, view.muted?.join(', ')],
     [labels.records, recordsText],
     [labels.query, query !== '' && caseSensitive ? labels.matchingCase(query) : query],
     [labels.columns, columns?.join(', ')],
+    [labels.shownColumns, view.shownColumns?.join(', ')],
+    [labels.hiddenColumns, view.hiddenColumns?.join(', ')],
     [labels.order, order && labels.orderBy(order.by, order.descending)],
     [labels.decoders, decodersText],
   ]

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { savedView, type SavedView } from '../../../../src-main/contract/calls/saved.ts'
+import { type AnySavedView, type ListSettings, savedView } from '../../../../src-main/contract/calls/saved.ts'
 import { type ResolvedView, resolveView } from '../../../../src-main/shared/fields/saved-view.ts'
 import { viewFromUrlState } from '../../../../src-renderer/features/messages/reading/url-state.ts'
 import { findRelativeTimes } from '../../../../src-renderer/features/messages/toolbar/relative-times.ts'
@@ -7,10 +7,11 @@ import { resolveRange } from '../../../../src-renderer/features/messages/toolbar
 import { applyLayout, applySelection, pageToView } from '../../../../src-renderer/features/messages/views/view-state.ts'
 
 const nowMs = Date.parse('2026-03-10T12:00:00Z')
-const resolve = (view: SavedView) => resolveView(view, { timeZone: 'UTC', nowMs }) as ResolvedView
+const resolve = (view: AnySavedView) => resolveView(view, { timeZone: 'UTC', nowMs }) as ResolvedView
 const page = { connection: 'local', topic: 'orders' }
 const fresh = viewFromUrlState(undefined, undefined)
 const decoders = { key: 'auto', value: 'auto' } as const
+const columns = { columns: null }
 const from = (time: string) => ({ kind: 'time', timestampMs: Date.parse(time), excludesEarlier: true })
 
 it.each([
@@ -27,7 +28,7 @@ it.each([
   const view = savedView.parse({ name: 'v', topic: 'orders', query: 'a', partitions: [1], ...range })
   const state = applySelection(fresh, resolve(view))
   expect(resolveRange(state.choice, nowMs)).toEqual({ start, untilMs: until && Date.parse(until) })
-  expect(pageToView({ ...state, topic: 'orders', decoders, columnIds: null })).toEqual({ ...view, name: '' })
+  expect(pageToView({ ...state, topic: 'orders', decoders, columns })).toEqual({ ...view, name: '' })
 })
 
 it.each([
@@ -45,7 +46,7 @@ it.each([{ isolation: 'read-uncommitted' }, { partitions: [0, 2] }, { caseSensit
   setting => {
     const view = savedView.parse({ name: 'v', topic: 'orders', query: 'a', ...setting })
     const state = applySelection(fresh, resolve(view))
-    expect(pageToView({ ...state, topic: 'orders', decoders, columnIds: null })).toEqual({ ...view, name: '' })
+    expect(pageToView({ ...state, topic: 'orders', decoders, columns })).toEqual({ ...view, name: '' })
   },
 )
 
@@ -63,4 +64,24 @@ it('gives the field of the order a column', () => {
     sorting: { column: 'field header:source', descending: false },
     openView: { overrides: { 'fields.local.orders': '["header:source"]' } },
   })
+})
+
+it.each<[ListSettings & { from?: string }, object]>([
+  [{ live: true }, { isLive: true, choice: { kind: 'newest' } }],
+  [
+    { live: true, from: '-1h' },
+    { isLive: true, choice: { kind: 'last-1h' } },
+  ],
+  [{ live: 'only-new' }, { isLive: true, choice: { kind: 'live' } }],
+  [{ muted: ['logs'] }, { muted: ['logs'] }],
+])('opens a view with %j, and saves it again', (settings, expected) => {
+  const view = { ...savedView.parse({ name: 'v', topic: 'orders' }), ...settings }
+  const state = applySelection(fresh, resolve(view))
+  expect(state).toMatchObject(expected)
+  expect(pageToView({ ...state, topic: 'orders', decoders, columns })).toEqual({ ...view, name: '' })
+})
+
+it('saves a cleared list as only new records, even while Live is off', () => {
+  const cleared = { ...fresh, choice: { ...fresh.choice, kind: 'live' }, isLive: false } as const
+  expect(pageToView({ ...cleared, topic: 'orders', decoders, columns }).live).toBe('only-new')
 })

@@ -71,7 +71,7 @@ const sampleRowsMax = 60
 const hasApplicationKey = (row: RecordRow): boolean => row.key !== null && row.control === null
 
 /** The null branch of an Avro union is not a type of event. */
-export const listTypes = (rows: readonly RecordRow[]): string[] =>
+const listTypes = (rows: readonly RecordRow[]): string[] =>
   rows.flatMap(row => row.schema?.type ?? []).filter(type => type !== 'null')
 
 /** Adds the new rows to the profile. Returns the same profile if the list is empty or unchanged. */

@@ -1,63 +1,17 @@
-// The columns of an export, of copied rows and of a saved view. Unlike those on screen, they depend only on the user's choices and on the
-// rows at the start of the list. An empty or repeated column stays, because other records may need it.
-import { useEffect, useMemo } from 'react'
-import { formatPath } from '../../../../../src-main/contract/fields/field-path.ts'
+// The columns of an export and of copied rows are those that the list has chosen, whether or not they fit into the window. An empty
+// built-in column stays, because other records may need it.
 import { columnsMax, findColumnSource, formatColumnTitle } from '../../../../../src-main/contract/fields/column-path.ts'
 import type { RecordRow } from '../../../../../src-main/contract/views/records.ts'
 import { toViewColumn } from '../../../../../src-main/shared/fields/view-columns.ts'
-import { memoryField, useFieldHandle } from '../../../../tab-state/tab-state.ts'
 import type { Column, ColumnLayout } from '../../../../widgets/table/column.ts'
 import { createAutomaticField } from './automatic-fields.ts'
-import { findAutomaticPath, toAutomaticColumnId, typeColumnId } from './column-keys.ts'
-import { listTypes } from './column-profile.ts'
+import { findAutomaticPath, typeColumnId } from './column-keys.ts'
 import { buildAutomaticColumn } from './field-columns.tsx'
-import { listTopLevelScalars } from './row-fields.ts'
-import { buildTypeColumn } from './type-column.tsx'
 import { isDerivedColumn } from '../../topic-set/set-columns.tsx'
 
-/** Less than a page, so that loading another one adds nothing to the sample. */
-const sampleRows = 100
-const sampleField = memoryField<{ readonly listId: string; readonly ids: readonly string[] } | null>(
-  'messages.sampledColumns',
-  null,
-  { scope: 'visit', isCopied: true },
-)
-
-/** Returns the ids of the automatic columns for the list's first rows. They are remembered, because scrolling drops those rows. */
-export function useSampledColumns(
-  listId: string,
-  rows: readonly RecordRow[],
-  { startsAtNewest }: { readonly startsAtNewest: boolean },
-) {
-  const handle = useFieldHandle(sampleField)
-  const ids = useMemo(() => {
-    const remembered = handle.get()
-    if (remembered?.listId === listId) return remembered.ids
-    return sampleColumns(startsAtNewest ? rows.slice(-sampleRows).reverse() : rows.slice(0, sampleRows))
-  }, [handle, listId, rows, startsAtNewest])
-  const isFull = rows.length >= sampleRows
-  useEffect(() => {
-    if (isFull) handle.set({ listId, ids })
-  }, [handle, isFull, listId, ids])
-  return ids
-}
-
-function sampleColumns(rows: readonly RecordRow[]): string[] {
-  if (rows[0]?.topic !== undefined) return []
-  const names = new Set(rows.flatMap(listTopLevelScalars))
-  const ids = [...names]
-    .slice(0, columnsMax)
-    .map(name => toAutomaticColumnId(formatPath([name])))
-    .filter(isFieldColumn)
-  return new Set(listTypes(rows)).size > 1 ? [typeColumnId, ...ids] : ids
-}
-
-const isAutomatic = (id: string): boolean => id === typeColumnId || findAutomaticPath(id) !== undefined
 const isFieldColumn = (id: string): boolean => 'path' in (findColumnSource(toViewColumn(id)) ?? {})
 
-function buildColumn(id: string): Column<RecordRow> {
-  const path = findAutomaticPath(id)
-  if (path === undefined) return buildTypeColumn(0, null)
+function buildColumn(id: string, path: string): Column<RecordRow> {
   const title = id.startsWith('first ') ? id.slice('first '.length) : formatColumnTitle(path)
   return buildAutomaticColumn({ ...createAutomaticField(path, title), isNumeric: false }, null)
 }
@@ -66,24 +20,29 @@ interface ColumnSettings {
   readonly layout: ColumnLayout
   readonly hasStoredColumns: boolean
   readonly sortedBy: string
-  readonly sampledIds: readonly string[]
+  /** The ids of the automatic fields that a list of any width would show. */
+  readonly automaticIds: readonly string[]
 }
 
-/** Replaces the automatic ones among the table's columns, and removes those that the user has hidden. */
+/** Adds the automatic columns that did not fit to the table's columns, and removes those that the user has hidden. */
 export function chooseStableColumns(all: readonly Column<RecordRow>[], settings: ColumnSettings): Column<RecordRow>[] {
-  const { layout, hasStoredColumns, sortedBy, sampledIds } = settings
+  const { layout, hasStoredColumns, sortedBy, automaticIds } = settings
   const requestedIds = [sortedBy, ...(layout.chosen ?? [])]
-  const fixed = all.filter(({ id }) => !isAutomatic(id) && !isDerivedColumn(id))
-  const columns = fixed.filter(({ id }) => !layout.hidden.includes(id) && (id !== 'size' || requestedIds.includes(id)))
-  if (layout.isComplete === true) return columns
+  const fixed = all.filter(({ id }) => findAutomaticPath(id) === undefined && !isDerivedColumn(id))
+  const visible = fixed.filter(({ id }) => !layout.hidden.includes(id) && (id !== 'size' || requestedIds.includes(id)))
+  const freeCount = columnsMax - visible.filter(({ id }) => isFieldColumn(id)).length
+  const columns = freeCount < 0 ? visible.filter(({ id }) => id !== typeColumnId) : visible
+  if (layout.isComplete === true || hasStoredColumns) return columns
   const fixedNames = new Set(fixed.map(({ id }) => toViewColumn(id)))
-  const candidates = [...new Set([...sampledIds, ...requestedIds.filter(isAutomatic)])].filter(
-    id => (!hasStoredColumns || id === typeColumnId) && !layout.hidden.includes(id) && !fixedNames.has(toViewColumn(id)),
-  )
-  const keptIds = candidates
-    .toSorted((a, b) => Number(requestedIds.includes(b)) - Number(requestedIds.includes(a)))
-    .slice(0, columnsMax - columns.filter(({ id }) => isFieldColumn(id)).length)
+  const candidates = [...new Set([...automaticIds, ...requestedIds])].flatMap(id => {
+    const path = findAutomaticPath(id)
+    const isWanted = isFieldColumn(id) && !layout.hidden.includes(id) && !fixedNames.has(toViewColumn(id))
+    return path !== undefined && isWanted ? [buildColumn(id, path)] : []
+  })
+  const kept = candidates
+    .toSorted((a, b) => Number(requestedIds.includes(b.id)) - Number(requestedIds.includes(a.id)))
+    .slice(0, Math.max(0, freeCount))
   const valueIndex = fixed.findIndex(({ id }) => id === 'value')
   const insertAt = columns.filter(column => fixed.indexOf(column) < valueIndex).length
-  return columns.toSpliced(insertAt, 0, ...candidates.filter(id => keptIds.includes(id)).map(buildColumn))
+  return columns.toSpliced(insertAt, 0, ...candidates.filter(column => kept.includes(column)))
 }

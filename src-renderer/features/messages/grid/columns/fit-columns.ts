@@ -84,6 +84,8 @@ interface FittedColumns {
   readonly automaticFields: AutomaticField[]
   /** The paths of those that fit. */
   readonly automaticPaths: string[]
+  /** The ids of the automatic fields that deserve a column, whether or not they fit. */
+  readonly candidateIds: string[]
   /** The paths of the added columns that contain numbers. */
   readonly numericFields: string[]
 }
@@ -152,6 +154,7 @@ export function fitColumns(content: TableContent, { layout, roomPx, isShortTime,
       .map(field => (isRedundant(field) ? field : { ...field, widthPx: widen(field.widthPx) })),
     shortTitles: Object.fromEntries(addedColumns.flatMap(it => (it.shortTitle === it.title ? [] : [[it.id, it.shortTitle]]))),
     automaticPaths: pickedFields.map(({ path }) => path),
+    candidateIds: candidates.map(({ id }) => id),
     preview: { inColumns, redundantFields, constants: profile.constants },
     numericFields: addedPaths.filter((_, index) => isNumericField(profile.rows, index)),
   }

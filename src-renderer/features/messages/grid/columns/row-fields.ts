@@ -155,10 +155,6 @@ export function readMembers(row: RecordRow): ReadonlyMap<string, string> | undef
   return json?.trimStart().startsWith('{') === true ? splitChildren(json) : undefined
 }
 
-/** The names of the value's top-level strings, numbers and booleans. */
-export const listTopLevelScalars = (row: RecordRow): string[] =>
-  [...(readMembers(row) ?? [])].flatMap(([name, token]) => (/^(?:["\d-]|true$|false$)/.test(token) ? [name] : []))
-
 /** Lists the paths and texts of all fields. Undefined unless they can show the whole value. */
 export function listPlainFields(row: RecordRow): readonly Pick<RowField, 'path' | 'text'>[] | undefined {
   if (row.value?.truncated !== false) return undefined

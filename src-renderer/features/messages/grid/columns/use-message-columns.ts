@@ -20,7 +20,7 @@ import { type ListContext, toListName } from '../../reading/read-context.ts'
 import { layoutKey, toTemporaryColumnId } from './column-keys.ts'
 import { type ColumnProfile, emptyProfile, extendProfile } from './column-profile.ts'
 import { batchColumns, messageColumns } from './columns.tsx'
-import { chooseStableColumns, useSampledColumns } from './exported-columns.ts'
+import { chooseStableColumns } from './exported-columns.ts'
 import type { Redundancy } from './automatic-fields.ts'
 import { fitColumns } from './fit-columns.ts'
 import { ListWidth } from '../list-frame.ts'
@@ -45,10 +45,9 @@ export interface ColumnsInput {
   readonly context: ListContext
   /** Null for one topic. */
   readonly setColumns: SetColumns | null
-  readonly listId: string
+  readonly listId?: string
   readonly rows: readonly RecordRow[]
-  /** `rows` without the earlier records. */
-  readonly resultRows: readonly RecordRow[]
+  readonly resultRows?: readonly RecordRow[]
   readonly formats: RowFormats
   /** The paths of the fields that the user has stored as columns for this topic. */
   readonly fields: readonly string[]
@@ -66,6 +65,11 @@ export interface ColumnsInput {
   readonly isLive: boolean
 }
 
+export interface MessageColumnChoice extends ColumnChoice<RecordRow> {
+  /** The columns that are left out because they are empty or repeat others. */
+  readonly redundantIds: readonly string[]
+}
+
 export interface MessageColumns {
   readonly all: readonly Column<RecordRow>[]
   /** The fields that have columns, whether chosen by the user or automatically. */
@@ -75,10 +79,10 @@ export interface MessageColumns {
   /** The fields of the automatic columns. They are kept when the user adds the first column. */
   readonly automaticFields: readonly string[]
   /** The visible columns, and the functions to resize, show and hide them. The object is stable while rows are added. */
-  readonly choice: ColumnChoice<RecordRow>
+  readonly choice: MessageColumnChoice
   /** The columns by which the rows can be sorted, even if the list is too narrow to show them. */
   readonly sortable: readonly Column<RecordRow>[]
-  /** The columns of a copy, an export or a saved view. */
+  /** The columns of a copy or an export. */
   readonly exported: readonly Column<RecordRow>[]
 }
 
@@ -90,16 +94,13 @@ export function useMessageColumns(input: ColumnsInput): MessageColumns {
   const { automaticPaths: automaticFields } = table.fitted
   const shownFields = input.fields.length > 0 ? input.fields : automaticFields
   const { allColumns } = table
-  const { context, sortedBy } = input
-  const listId = `${input.listId} ${toDecodersId(context)}`
-  const sampledIds = useSameContent(
-    useSampledColumns(listId, input.resultRows, { startsAtNewest: context.start.kind === 'newest' }),
-  )
+  const { sortedBy } = input
+  const automaticIds = table.fitted.candidateIds
   const { layout } = choice
   const hasStoredColumns = input.fields.length > 0
   const sortable = useMemo(
-    () => chooseStableColumns(allColumns, { layout, hasStoredColumns, sortedBy, sampledIds }),
-    [allColumns, layout, hasStoredColumns, sortedBy, sampledIds],
+    () => chooseStableColumns(allColumns, { layout, hasStoredColumns, sortedBy, automaticIds }),
+    [allColumns, layout, hasStoredColumns, sortedBy, automaticIds],
   )
   const exported = useMemo(() => sortable.filter(({ id }) => id !== layout.sortOnly), [sortable, layout])
   return { all: allColumns, choice, sortable, exported, fields: shownFields, rowFields, automaticFields }
@@ -168,18 +169,18 @@ function reorder(columns: readonly Column<RecordRow>[], ids: readonly string[]):
 }
 
 /** Leaves out the columns that add nothing, and applies the user's widths and choices to the rest. */
-function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: FittedTable): ColumnChoice<RecordRow> {
+function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: FittedTable): MessageColumnChoice {
+  const redundantIds = useMemo(() => [...Object.keys(fitted.redundant), ...(fitted.isValueEmpty ? ['value'] : [])], [fitted])
   const informativeColumns = useMemo(() => {
-    const isRedundant = (id: string) => id in fitted.redundant || (id === 'value' && fitted.isValueEmpty)
     // The size column is only shown if it leaves enough room for the value.
     const isSizeWithoutRoom = (id: string) => id === 'size' && !fitted.showsSize
     return allColumns
-      .filter(({ id }) => !isRedundant(id) && !isSizeWithoutRoom(id))
+      .filter(({ id }) => !redundantIds.includes(id) && !isSizeWithoutRoom(id))
       .map(column => {
         const title = fitted.shortTitles[column.id]
         return title === undefined ? column : { ...column, title, hint: column.title }
       })
-  }, [allColumns, fitted])
+  }, [allColumns, fitted, redundantIds])
   const storageKey = layoutKey(toListName(input.context))
   const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
   // A ref to the newest function, so that the result below doesn't change with every render.
@@ -196,8 +197,9 @@ function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: Fi
       id === 'value' && fitted.isValueEmpty
         ? texts.grid.hiddenBecause.columns
         : explainHiddenColumn(fitted.redundant[id], layout.hidden.includes(id))
-    return { shown, layout, template, resize, reset, explainHidden, show: (id, isShown) => showColumn.current(id, isShown) }
-  }, [shown, layout, template, resize, reset, fitted, showColumn])
+    const toggle = (id: string, isShown: boolean) => showColumn.current(id, isShown)
+    return { shown, layout, template, resize, reset, explainHidden, redundantIds, show: toggle }
+  }, [shown, layout, template, resize, reset, fitted, redundantIds, showColumn])
 }
 
 function useSavedLayout(listName: string): ColumnLayout {
