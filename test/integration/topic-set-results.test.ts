@@ -191,6 +191,22 @@ it("leaves out a view's muted topics in browse, unless the command names the top
   expect(await run('browse', '--view', 'Silent')).toMatchObject({ status: 1, stderr: expect.stringContaining('are muted') })
 })
 
+it('exports listed rows in their order, and reports those that no longer exist', async () => {
+  const positions = [
+    { topic: 'text', partition: 1, offset: 9 },
+    { topic: 'avro', partition: 0, offset: 2 },
+    { topic: 'text', partition: 1, offset: 900 },
+    { topic: 'text', partition: 1, offset: 0 },
+    { topic: 'unordered', partition: 0, offset: 5 },
+  ]
+  const input = { ...file, topics: { kind: 'all' }, rows: { positions, keepsOrder: true } } as const
+  expect(await readLast(bench.stream('topicSet.export', input, signal))).toMatchObject({
+    records: 4,
+    coverage: { gaps: [{ reason: 'deleted', topic: 'text', partitions: [1], records: 1 }] },
+  })
+  expect(readExport().map(parseRow)).toMatchObject(positions.toSpliced(2, 1))
+})
+
 it('names a topic that cannot be read, and keeps the others', async () => {
   const failed = { status: 1, stderr: expect.stringContaining('missing could not be read') }
   expect(await run('browse', 'text,missing', '--newest', '1')).toMatchObject({

@@ -94,7 +94,15 @@ const statsOfSet = topicSetSelection.extend(
 )
 
 const exportOfSet = topicSetSelection.extend({
-  ...exportInput.pick({ format: true, withEnvelopes: true, columns: true, timeZone: true, path: true, overwrite: true }).shape,
+  ...exportInput.pick({
+    rows: true,
+    format: true,
+    withEnvelopes: true,
+    columns: true,
+    timeZone: true,
+    path: true,
+    overwrite: true,
+  }).shape,
   order: viewOrder.default({ by: 'timestamp', descending: false }),
 })
 

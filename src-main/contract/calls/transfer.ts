@@ -4,7 +4,7 @@ import { textEncodings } from '../text-encodings.ts'
 import { isTimeZone } from '../time-zones.ts'
 import type { BytesChunk } from '../views/records.ts'
 import type { ExportProgress, ImportPreview, TransferProgress } from '../views/transfer.ts'
-import { call, internalField, onTopic, partition, stream, timestampMs } from './common.ts'
+import { call, internalField, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { keyChoice, moment } from './keys.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
@@ -17,6 +17,19 @@ import { partitionerChoice, partitionerIds } from '../partitioners.ts'
 const format = z.enum(['jsonl', 'csv', 'raw'])
 
 const path = z.string().min(1).max(4_096)
+
+const exportedRows = z.object({
+  /** Only the positions in a topic set have a `topic`. */
+  positions: z
+    .array(z.object({ topic: topicName.exactOptional(), partition, offset }))
+    .min(1)
+    .max(200_000)
+    .readonly(),
+  /** Writes the records in the order of `positions`, instead of in `order`. A raw file ignores this, so that it can be imported. */
+  keepsOrder: z.boolean(),
+})
+
+export type ExportedRows = z.output<typeof exportedRows>
 
 export const exportInput = onTopic.extend({
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
@@ -31,6 +44,8 @@ export const exportInput = onTopic.extend({
    * ignored. `at` is the point in the topic's history to export, and `since` is an earlier point to compare it with.
    */
   keys: keyChoice.extend({ at: moment.default({ kind: 'now' }), since: moment.nullable().default(null) }).optional(),
+  /** Exports these records instead of a range. Pass no `start`, `untilMs`, `filter` or `keys`. Missing records are gaps in the coverage. */
+  rows: internalField(exportedRows),
   format,
   /**
    * For `jsonl`: adds `keyEnvelope` and `valueEnvelope`, which describe how each record was serialized (schema type, version and wire

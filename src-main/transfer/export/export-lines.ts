@@ -10,6 +10,8 @@ import { createViewCells, listColumnTitles, withTopicColumn } from './view-cells
 import { keyAndValue } from '../../records/reading/missing-schemas.ts'
 import { defineTask, type OpenTopic, type ScanTask } from '../../records/scan-workers/scan-task.ts'
 import { LineCollector, type Lines } from './line-collector.ts'
+import type { ListedRows } from './listed-rows.ts'
+import { inTopic } from '../../contract/topic-set.ts'
 
 export type AnyExportRequest = ParsedOf<'transfer.export' | 'topicSet.export'>
 
@@ -49,8 +51,13 @@ export function createExportLines(request: AnyExportRequest): ExportLines {
 
 type IsWanted = (partition: number, record: LogRecord) => boolean
 
-/** `isWanted` applies in addition to the export's filter. */
-export function createExportTask(request: AnyExportRequest, isWanted?: IsWanted): ScanTask<Lines> {
+/** Both apply in addition to the export's filter. */
+interface RecordChoice {
+  readonly isWanted?: IsWanted | undefined
+  readonly rows?: ListedRows | undefined
+}
+
+export function createExportTask(request: AnyExportRequest, { isWanted, rows }: RecordChoice = {}): ScanTask<Lines> {
   const lineFormat = createExportLines(request)
   const { format, order } = request
   return {
@@ -59,7 +66,13 @@ export function createExportTask(request: AnyExportRequest, isWanted?: IsWanted)
     flushBytes: 1_048_576,
     createCollector(topic) {
       const writeLine = lineFormat.createWriter(topic)
-      return new LineCollector(topic, { order, readsInPlace: lineFormat.readsInPlace === true }, (out, partition, record) => {
+      const locate = (partition: number, { offset }: LogRecord) => ({ ...inTopic(topic.topic), partition, offset })
+      const readSortKey = rows?.keepsOrder
+        ? (partition: number, record: LogRecord) => rows.getSortKey(locate(partition, record))
+        : undefined
+      const options = { order, readsInPlace: lineFormat.readsInPlace === true, readSortKey }
+      return new LineCollector(topic, options, (out, partition, record) => {
+        if (rows?.markFound(locate(partition, record)) === false) return false
         const isWritten = record.damage === undefined && isWanted?.(partition, record) !== false
         if (isWritten) writeLine(out, partition, record)
         return isWritten

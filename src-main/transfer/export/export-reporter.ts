@@ -7,6 +7,7 @@ import { UncommittedRecords } from '../../records/reading/uncommitted-records.ts
 import { listHintMessages, noExplanation } from '../../shared/query/explanation.ts'
 import { listFormatGuesses } from './format-guesses.ts'
 import type { Lines } from './line-collector.ts'
+import type { ListedRows } from './listed-rows.ts'
 import type { TopicPass } from '../../records/topic-set/topic-pass.ts'
 
 const progressIntervalMs = 250
@@ -16,6 +17,7 @@ interface ReporterOptions {
   readonly emit: (progress: ExportProgress) => void
   readonly format: ParsedOf<'transfer.export'>['format']
   readonly pass: TopicPass<Lines>
+  readonly rows: ListedRows | undefined
   /** When the export started, according to `performance.now()`. */
   readonly startMs: number
 }
@@ -58,9 +60,9 @@ export class ExportReporter {
   }
 
   reportCompletion(): void {
-    const { emit, format, pass } = this.#options
+    const { emit, format, pass, rows } = this.#options
     const { damaged } = pass.count()
-    const coverage = pass.getCoverage()
+    const coverage = rows?.correctCoverage(pass.getCoverage()) ?? pass.getCoverage()
     const { explanation } = pass.explain()
     const notes = [
       ...listGaps(coverage),
@@ -80,14 +82,15 @@ export class ExportReporter {
   }
 
   #measure(): Pick<ExportProgress, 'path' | 'records' | 'scanned' | 'bytes' | 'recordsTotal' | 'tookMs'> {
-    const { path, pass, startMs } = this.#options
+    const { path, pass, rows, startMs } = this.#options
     const estimatedRecords = pass.topics.reduce((sum, it) => sum + it.recordsAbout, 0)
     return {
       path,
       records: this.records,
-      scanned: pass.scanned,
+      // The records between listed rows are only read to save fetches.
+      scanned: rows === undefined ? pass.scanned : this.records,
       bytes: this.bytes,
-      recordsTotal: Math.max(estimatedRecords, pass.scanned),
+      recordsTotal: rows?.count ?? Math.max(estimatedRecords, pass.scanned),
       tookMs: performance.now() - startMs,
     }
   }

@@ -12,6 +12,8 @@ import { openExportFile, toDiskFailure, toPartPath } from './export-file.ts'
 import { type AnyExportRequest, createExportLines, createExportTask, exportTask } from './export-lines.ts'
 import { ExportReporter } from './export-reporter.ts'
 import { ExportWriter } from './export-writer.ts'
+import { ListedRows } from './listed-rows.ts'
+import type { OffsetRange } from '../../contract/views/search.ts'
 import { RecordSorter, type SortLimits } from './record-sorter.ts'
 import { openScratchFile } from './scratch-file.ts'
 import { fileExists } from '../../base/files/file-errors.ts'
@@ -42,8 +44,8 @@ export function assertCanOverwrite({ request, path }: Pick<ExportJob, 'request' 
 }
 
 export const exportRecords = (context: ExportContext): Promise<void> =>
-  exportTopics(context, async () => {
-    const topic = await selectSingleTopic(context.request, context)
+  exportTopics(context, async ranges => {
+    const topic = await selectSingleTopic({ ...context.request, ranges }, context)
     if (topic.problem !== null)
       throw refused(topic.problem, 'Wait until the partition has a leader, or export the other partitions.')
     return [topic]
@@ -51,17 +53,26 @@ export const exportRecords = (context: ExportContext): Promise<void> =>
 
 /** Topics that cannot be read become gaps of the result, unless none can be read. */
 export const exportTopicSet = (context: ExportJob<ParsedOf<'topicSet.export'>> & TopicSetSource): Promise<void> =>
-  exportTopics(context, () => selectTopics(context.request, context))
+  exportTopics(context, ranges => selectTopics({ ...context.request, ranges }, context))
+
+/** Without `ranges`, the request's own range applies. */
+type SelectTopics = (ranges: readonly OffsetRange[] | null) => Promise<readonly ReadableTopic[]>
 
 /** Streams the records to a temporary file, and renames it when it is complete. Memory use doesn't depend on the size of the topic. */
-async function exportTopics(context: ExportJob, select: () => Promise<readonly ReadableTopic[]>): Promise<void> {
+async function exportTopics(context: ExportJob, select: SelectTopics): Promise<void> {
   const { request, path, isWanted } = context
   assertCanOverwrite(context)
   const startMs = performance.now()
   const { header } = createExportLines(request)
-  const task = isWanted === undefined ? exportTask.create(request) : createExportTask(request, isWanted)
-  const sorter = createSorter(context)
-  const pass = new TopicPass(await select(), task, { ...context, onClose: topic => sorter?.closeTopic(topic) })
+  const rows =
+    request.rows && new ListedRows({ ...request.rows, keepsOrder: request.rows.keepsOrder && request.format !== 'raw' })
+  const canSplit = isWanted === undefined && rows === undefined
+  const task = canSplit ? exportTask.create(request) : createExportTask(request, { isWanted, rows })
+  const sorter = createSorter(context, rows)
+  const pass = new TopicPass(await select(rows?.listRanges() ?? null), task, {
+    ...context,
+    onClose: topic => sorter?.closeTopic(topic),
+  })
 
   // The file is written under a temporary name, `toPartPath(path)`.
   const file = openExportFile(path)
@@ -70,6 +81,7 @@ async function exportTopics(context: ExportJob, select: () => Promise<readonly R
     emit: context.emit,
     format: request.format,
     pass,
+    rows,
     startMs,
   })
   try {
@@ -94,11 +106,12 @@ async function exportTopics(context: ExportJob, select: () => Promise<readonly R
   }
 }
 
-function createSorter(context: ExportJob): RecordSorter | undefined {
+function createSorter(context: ExportJob, rows: ListedRows | undefined): RecordSorter | undefined {
   const { request, path, signal, sortLimits } = context
-  if (request.order === undefined) return undefined
+  const order = rows?.keepsOrder ? 'keys' : request.order
+  if (order === undefined) return undefined
   return new RecordSorter({
-    order: request.order,
+    order,
     hasQuery: request.filter !== null,
     // The system's temporary folder may be small, or in memory.
     openScratchFile: () => (context.openScratchFile ?? openScratchFile)(dirname(path)),

@@ -30,6 +30,13 @@ const createEmptyLines = () => ({
   keys: [] as SortKey[],
 })
 
+interface LineCollectorOptions {
+  readonly order: ViewOrder | undefined
+  readonly readsInPlace: boolean
+  /** Replaces the sort keys of `order`. */
+  readonly readSortKey?: ((partition: number, record: LogRecord) => SortKey) | undefined
+}
+
 export class LineCollector implements Collector<Lines> {
   readonly readsInPlace: boolean
   readonly #buffer = new LineBuffer(initialBufferBytes)
@@ -38,15 +45,11 @@ export class LineCollector implements Collector<Lines> {
   readonly #readSortKey: ReturnType<typeof createSortKeyReader>
   #lines = createEmptyLines()
 
-  constructor(
-    { decoding }: OpenTopic,
-    { order, readsInPlace }: { readonly order: ViewOrder | undefined; readonly readsInPlace: boolean },
-    writeLine: WriteLine,
-  ) {
+  constructor({ decoding }: OpenTopic, { order, readsInPlace, readSortKey }: LineCollectorOptions, writeLine: WriteLine) {
     this.readsInPlace = readsInPlace
     this.#writeLine = writeLine
-    this.#isSorted = order !== undefined
-    this.#readSortKey = order && createSortKeyReader(order, decoding)
+    this.#isSorted = order !== undefined || readSortKey !== undefined
+    this.#readSortKey = readSortKey ?? (order && createSortKeyReader(order, decoding))
   }
 
   get sizeBytes(): number {

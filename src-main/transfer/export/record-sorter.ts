@@ -29,7 +29,8 @@ const defaultLimits: SortLimits = { runBytes: 16_777_216, fanIn: 256, blockBytes
 const entryOverheadBytes = 200
 
 export interface SorterOptions {
-  readonly order: ViewOrder
+  /** `keys` sorts by keys that the caller has made, in ascending order. */
+  readonly order: ViewOrder | 'keys'
   /** As in `sortByTime`. */
   readonly hasQuery: boolean
   /** Called only if the records don't fit into memory. */
@@ -84,13 +85,14 @@ export class RecordSorter {
   #isClosed = false
 
   constructor(options: SorterOptions) {
-    const { descending } = options.order
+    const { order } = options
+    const descending = order !== 'keys' && order.descending
     this.#options = options
     this.#limits = options.limits ?? defaultLimits
     const compareNewestFirst: CompareEntries = (a, b) => compareByTime(b, a)
     // In a sort by time, all keys are null, so this puts the oldest first.
     const compareByKeyThenTime: CompareEntries = (a, b) => compareSortKeys(a.key, b.key, descending) || compareByTime(a, b)
-    this.#compare = isByTime(options.order) && descending ? compareNewestFirst : compareByKeyThenTime
+    this.#compare = descending && isByTime(order) ? compareNewestFirst : compareByKeyThenTime
   }
 
   /** Copies the lines. A partition's must be added in offset order. `partition` includes its topic's `partitionBase`. */

@@ -83,6 +83,26 @@ it('writes the columns of a view in its order, in full and without formulas', as
   expect(progress.at(-1)).toMatchObject({ records: 4, done: true })
 })
 
+const toRows = (offsets: number[], keepsOrder = true) => ({
+  positions: offsets.map(offset => ({ partition: 0, offset })),
+  keepsOrder,
+})
+
+it.each([
+  ['in the order of the list', { rows: toRows([2, 0, 3]), order: newestFirst }, [2, 0, 3]],
+  ['sorted, if their order is not known', { rows: toRows([2, 0, 3], false), order: newestFirst }, [3, 2, 0]],
+  ['in offset order for an import', { rows: toRows([2, 0, 3]), format: 'raw' }, [0, 2, 3]],
+] as const)('exports only the listed rows, %s', async (_name, input, offsets) => {
+  const lines = (await runExport({ format: 'jsonl', ...input })).trim().split('\n')
+  expect(lines.map(line => JSON.parse(line) as unknown)).toMatchObject(offsets.map(offset => ({ offset })))
+})
+
+it('reports a listed row that no longer exists', async () => {
+  const progress: ExportProgress[] = []
+  await runExport({ rows: toRows([7, 1]) }, { emit: item => progress.push(item) })
+  expect(progress.at(-1)).toMatchObject({ records: 1, recordsTotal: 2, coverage: { gaps: [{ reason: 'deleted', records: 1 }] } })
+})
+
 it.each([
   ['note', 'k1 k2 k0 k3'],
   ['value', 'k0 k2 k1 k3'],

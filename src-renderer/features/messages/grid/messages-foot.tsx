@@ -1,5 +1,6 @@
 // The footer of a topic's Messages view. That view gets its rows in one of three ways: from a search (`scan`), from following new
 // records (`live`), or page by page from the `pager`, whose `window` is the range of rows that is currently loaded.
+import { useMemo } from 'react'
 import { useTopicSummary } from '../../../bridge/use-topics.ts'
 import { recordsText, type RecordCount } from '../../../common/topics/topic-amounts.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
@@ -13,6 +14,7 @@ import type { SelectedRows } from './use-row-selection.ts'
 import { describeUnlisted } from '../live/open-end.ts'
 import { LiveStatus } from '../live/live-status.tsx'
 import { SearchProgress } from '../scan/search-progress.tsx'
+import { isSearchComplete } from '../transfer/chosen-rows.ts'
 import { TransferMenu } from '../transfer/transfer-menu.tsx'
 import type { Messages } from '../use-messages.ts'
 import type { Pager } from '../reading/use-session.ts'
@@ -34,7 +36,9 @@ interface MessagesFootProps {
 /** The footer below the table: the progress of reading or searching, and the copy, export and link buttons. */
 export function MessagesFoot({ messages, columns, selection, order, onCopyLink }: MessagesFootProps) {
   const { context, reading, scan, live, rows } = messages
-  // Live rows are in arrival order, which an export cannot reproduce, so they are exported by time.
+  const shownRows = useMemo(() => (order.isNewestFirst ? rows.toReversed() : rows), [rows, order.isNewestFirst])
+  const isWholeResult = live !== null || (scan !== null && isSearchComplete(scan))
+  // Live rows are in arrival order, which the export of a range cannot reproduce, so it is sorted by time.
   const exportedTable = {
     sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst },
     columns: columns.exported,
@@ -64,7 +68,14 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
             loadFullRows(order.isNewestFirst ? copiedRows.toReversed() : copiedRows, rowReader(context, columns.rowFields))
           }
         />
-        <TransferMenu context={context} scanFilter={messages.rowFilter} selected={selection.records} table={exportedTable} />
+        <TransferMenu
+          context={context}
+          scanFilter={messages.rowFilter}
+          selected={selection.records}
+          listed={isWholeResult ? shownRows : null}
+          shown={shownRows}
+          table={exportedTable}
+        />
         <Button tone="quiet" onClick={onCopyLink}>
           {words.copyLink}
         </Button>

@@ -83,7 +83,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
         onChange={encode => fieldProps.onChange({ encode })}
       />
       <CopyMasking sample={{ connection, topic }} {...fieldProps} />
-      {request !== null && <CopyPreviewView preview={preview} form={form} />}
+      {request !== null && <CopyPreviewView preview={preview} form={form} chosenCount={request.ranges?.length} />}
       {formProblem !== undefined && hasTarget && <p className="bad">{formProblem}</p>}
     </FormDialog>
   )
@@ -103,13 +103,14 @@ function findPreviewProblem({ data, failure }: CallState<CopyPreview>): string |
   return data.isWhole && data.records === 0 ? copyTexts.noRecords : undefined
 }
 
-function CopyPreviewView({
-  preview: { data, failure },
-  form,
-}: {
+interface CopyPreviewViewProps {
   readonly preview: CallState<CopyPreview>
   readonly form: CopyForm
-}) {
+  /** The number of rows, if the copy is of rows and not of a range. */
+  readonly chosenCount: number | undefined
+}
+
+function CopyPreviewView({ preview: { data, failure }, form, chosenCount = 0 }: CopyPreviewViewProps) {
   if (failure !== undefined) return <FailureText failure={failure} />
   if (data === undefined) return <Skeleton lines={5} />
   return (
@@ -124,6 +125,9 @@ function CopyPreviewView({
         <p className="bad" role="alert">
           {toSentence(data.problem)}
         </p>
+      )}
+      {data.problem === null && data.isWhole && data.records < chosenCount && (
+        <p className="warn">{copyTexts.fewerThanChosen(data.records, chosenCount)}</p>
       )}
       {data.warnings.map(warning => (
         <p key={warning} className="warn">

@@ -1,7 +1,7 @@
 // The sections of the form in the dialog that copies records to another topic.
 import { anonymizeTexts } from '../../../common/masking/anonymize.ts'
 import { KeptFields, TreatmentFields } from '../../../common/masking/kept-fields.tsx'
-import { buildCopyMasking, type CopyOrigin, type CopyForm } from './copy-form.ts'
+import { buildCopyMasking, type CopyOrigin, type CopyForm, listCopyableRows } from './copy-form.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 import type { ConnectionView } from '../../../../src-main/contract/views/app.ts'
@@ -24,6 +24,7 @@ interface FieldsProps {
 export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readonly origin: CopyOrigin }) {
   const { context, scanFilter, selected = [] } = origin
   const range = rangeText(context, useTimeZone())
+  const listedCount = listCopyableRows(origin).length
   const renderChoice = (scope: CopyForm['scope'], text: string) => (
     <label className={styles.choice}>
       <input type="radio" name="part" checked={form.scope === scope} onChange={() => onChange({ scope })} />
@@ -43,7 +44,9 @@ export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readon
     <fieldset className={styles.choices}>
       <legend>{texts.transfer.records}</legend>
       {selected.length > 0 && renderChoice('selected-rows', copyTexts.selected(selected))}
-      {scanFilter !== null && renderChoice('search-matches', texts.transfer.scanned(filterText(scanFilter), range))}
+      {listedCount > 0 && renderChoice('listed-rows', texts.transfer.listed(listedCount))}
+      {scanFilter !== null &&
+        renderChoice('search-matches', texts.transfer.matches(filterText(scanFilter), isWholeTopic(context) ? null : range))}
       {!isWholeTopic(context) && renderChoice('table-range', texts.transfer.asTable(range))}
       {renderChoice('whole-topic', texts.transfer.all)}
       {renderChoice('typed-offsets', copyTexts.offsets)}

@@ -4,6 +4,7 @@ import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.
 import { anonymizeExcept, type Treatment } from '../../../common/masking/anonymize.ts'
 import type { ListContext, ReadContext } from '../reading/read-context.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
+import type { RowPosition } from '../reading/row-window.ts'
 import { isWholeTopic } from '../scan/scan-range.ts'
 import { texts } from './texts.ts'
 
@@ -16,7 +17,26 @@ export interface CopyOrigin {
   /** The search whose hits are shown. */
   readonly scanFilter: ScanFilter | null
   /** The selected rows, or else the row whose context menu was opened. */
-  readonly selected?: readonly { readonly partition: number; readonly offset: number }[]
+  readonly selected?: readonly RowPosition[]
+  /** The rows on screen, in their order, if they are the whole result. */
+  readonly listed?: readonly RowPosition[] | null
+}
+
+/** A copy takes at most this many offset ranges, and each row is one. */
+const copiedRowsMax = 20_000
+/** Scattered rows take one fetch each, so it is faster to search again for more than this many. */
+const fetchedMatchesMax = 1_000
+
+/** Returns the listed rows, unless there are too many for a copy. */
+export const listCopyableRows = ({ listed }: CopyOrigin): readonly RowPosition[] =>
+  listed && listed.length <= copiedRowsMax ? listed : []
+
+function chooseInitialScope(origin: CopyOrigin): CopyForm['scope'] {
+  const { selected = [], scanFilter } = origin
+  if (selected.length > 0) return 'selected-rows'
+  const listedCount = listCopyableRows(origin).length
+  const isSearchFaster = scanFilter !== null && listedCount > fetchedMatchesMax
+  return listedCount === 0 || isSearchFaster ? findListScope(origin) : 'listed-rows'
 }
 
 /** Which records the message list shows. `table-range` means that it is limited to some partitions, offsets or times. */
@@ -25,7 +45,7 @@ export type ListScope = 'search-matches' | 'table-range' | 'whole-topic'
 /** The dialog's fields. Numbers stay text until they are parsed. */
 export interface CopyForm {
   /** Which records to copy. */
-  readonly scope: ListScope | 'selected-rows' | 'typed-offsets'
+  readonly scope: ListScope | 'selected-rows' | 'listed-rows' | 'typed-offsets'
   /** This field and the two offsets only apply to the scope `typed-offsets`. An empty one sets no limit. */
   readonly partition: string
   readonly firstOffset: string
@@ -68,7 +88,7 @@ export function initialCopyForm(origin: CopyOrigin, writableConnections: readonl
   const [firstSelectedRow] = selected
   const connection = writableConnections.includes(context.connection) ? context.connection : writableConnections[0]
   return {
-    scope: firstSelectedRow === undefined ? findListScope(origin) : 'selected-rows',
+    scope: chooseInitialScope(origin),
     partition: String(firstSelectedRow?.partition ?? ''),
     firstOffset: String(firstSelectedRow?.offset ?? ''),
     lastOffset: '',
@@ -131,13 +151,18 @@ export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyReques
   return { connection, topic, keyDecoder, valueDecoder, to, ...records, ...choices, ...masking }
 }
 
-function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyRequest> | FormProblem {
+const toRange = ({ partition, offset }: RowPosition) => ({ partition, fromOffset: offset, toOffset: offset + 1 })
+
+function selectRecords(origin: CopyOrigin, form: CopyForm): Partial<CopyRequest> | FormProblem {
+  const { context, scanFilter, selected = [] } = origin
   const { partitions, start, untilMs } = context
   switch (form.scope) {
     case 'whole-topic':
       return {}
     case 'selected-rows':
-      return { ranges: selected.map(({ partition, offset }) => ({ partition, fromOffset: offset, toOffset: offset + 1 })) }
+      return { ranges: selected.map(toRange) }
+    case 'listed-rows':
+      return { ranges: listCopyableRows(origin).map(toRange) }
     case 'search-matches':
     case 'table-range':
       return {

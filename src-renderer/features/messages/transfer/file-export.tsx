@@ -11,10 +11,9 @@ import { exportsFolderOf } from '../../../common/files/file-transfer.ts'
 import { fileName, type FileFormat, type ReadingFormat, readingFormats } from './file-names.ts'
 import { ExportSummary, type ShownTable, toLayoutRequest } from './table-layout.tsx'
 import { TransferActions, TransferState } from './transfer-progress.tsx'
-import { isFileExistsError, startTransfer, useTransferRuns } from './transfer-runs.ts'
+import { describeTopics, isFileExistsError, startTransfer, useTransferRuns } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
-import { formatListTitle } from '../reading/read-context.ts'
 
 const words = texts.transfer
 const purposes = ['reading', 'importing'] as const
@@ -55,7 +54,7 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
   const showsForm = run === undefined || fileExists
   return (
     <Dialog
-      title={words.exportTitle(formatListTitle(request))}
+      title={words.exportTitle(describeTopics(request))}
       isOpen
       onClose={onClose}
       widthPx={600}
@@ -87,7 +86,7 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
               <Select label={words.format} value={readingFormat} options={readingFormats} onChange={setReadingFormat} />
             </div>
           )}
-          <ExportSummary table={table} format={format} />
+          <ExportSummary table={table} format={format} keepsListOrder={request.rows?.keepsOrder === true} />
           <TextField label={words.file} value={path} onChange={setTypedPath} mono hint={<FolderHint />} />
         </>
       ) : (

@@ -29,10 +29,16 @@ export function toLayoutRequest({ sorting, columns }: ShownTable, format: FileFo
   return format === 'csv' ? { order, columns: columns.map(({ id }) => toViewColumn(id)), timeZone } : { order }
 }
 
+interface ExportSummaryProps {
+  readonly table: ShownTable | undefined
+  readonly format: FileFormat
+  readonly keepsListOrder: boolean
+}
+
 /** Says what the file will contain. */
-export function ExportSummary({ table, format }: { readonly table: ShownTable | undefined; readonly format: FileFormat }) {
+export function ExportSummary({ table, format, keepsListOrder }: ExportSummaryProps) {
   if (format === 'raw') return <p className={styles.note}>{texts.transfer.exact}</p>
-  const order = table && describeOrder(table)
+  const order = keepsListOrder ? words.asListed : table && describeOrder(table)
   const columns = table && format === 'csv' && words.columns(table.columns.map(({ title }) => title))
   return <p className={styles.note}>{[texts.transfer.decoded, order, columns].filter(Boolean).join(' ')}</p>
 }

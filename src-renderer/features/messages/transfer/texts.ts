@@ -1,6 +1,9 @@
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
 
+const describeSelected = (count: number): string =>
+  count === 1 ? 'The selected record' : `The ${formatCount(count)} selected records`
+
 /** The texts of export, import and copy, in the order in which users see them. */
 export const texts = {
   /** The menu and the export dialog. The other dialogs share some of these texts. Each format has a label and a hint. */
@@ -10,9 +13,14 @@ export const texts = {
     import: 'Import…',
     exportTitle: (topic: string) => `Export ${topic}`,
     records: 'Records',
-    scanned: (filter: string, range: string) => `All records that match ${filter} (${range})`,
+    selected: describeSelected,
+    listed: (count: number) => (count === 1 ? 'The listed record' : `The ${formatCount(count)} listed records`),
+    /** `range` is null if the search is not limited. */
+    matches: (filter: string, range: string | null) => `All matches of ${filter}${range === null ? '' : ` (${range})`}`,
     asTable: (range: string) => `Same range as the table: ${range}`,
     all: 'The whole topic, all partitions',
+    allOfSet: 'All records of these topics',
+    allTopics: 'all topics',
     format: 'Format',
     purpose: 'Purpose',
     purposes: { reading: 'For reading', importing: 'For importing' },
@@ -23,6 +31,7 @@ export const texts = {
       csv: ['CSV', 'for a spreadsheet'],
     },
     layout: {
+      asListed: 'Same order as the table.',
       newestFirst: 'Newest first.',
       oldestFirst: 'Oldest first.',
       sortedBy: (title: string, descending: boolean) => `Sorted by ${title}, ${descending ? 'descending' : 'ascending'}.`,
@@ -101,10 +110,12 @@ export const texts = {
     ask: 'Copy to…',
     title: (topic: string) => `Copy records of ${topic}`,
     selected(rows: readonly { readonly partition: number; readonly offset: number }[]) {
-      if (rows.length > 2) return `The ${formatCount(rows.length)} selected records`
+      if (rows.length > 2) return describeSelected(rows.length)
       const positions = rows.map(({ partition, offset }) => `partition ${partition}, offset ${formatCount(offset)}`)
       return `${rows.length === 1 ? 'This record' : 'These records'}: ${positions.join('; ')}`
     },
+    fewerThanChosen: (records: number, chosen: number) =>
+      `Only ${formatCount(records)} of ${plural(chosen, 'record')} can be copied. The rest were deleted, aborted or skipped.`,
     offsets: 'A range of offsets',
     offsetFields: {
       partition: { label: 'Partition', placeholder: 'all' },
@@ -170,9 +181,12 @@ export const texts = {
       copy: 'Stopped. Records that were already copied stay in the target.',
     },
     failed: 'Failed.',
+    missingRows: (missing: number, chosen: number) =>
+      `Export incomplete: the file lacks ${formatCount(missing)} of ${plural(chosen, 'record')}.`,
     starting: 'starting',
     records: (count: number) => plural(count, 'record'),
-    scanned: (count: number) => `${formatCount(count)} scanned`,
+    scanned: (count: number, total: number | null) =>
+      `${formatCount(count)}${total === null ? '' : ` of about ${formatCount(total)}`} scanned`,
     ofAbout: (count: number) => `of about ${formatCount(count)}`,
     note: (note: string) => `Note: ${note}${/[.?]$/.test(note) ? '' : '.'}`,
     writtenTo: 'Written to',

@@ -3,6 +3,8 @@ import { useReadOnlyReason } from '../../../common/cluster/connections.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Menu } from '../../../widgets/controls/menu.tsx'
 import type { ListContext } from '../reading/read-context.ts'
+import type { RowPosition } from '../reading/row-window.ts'
+import { orderSelection, toExportedRows } from './chosen-rows.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
 import { type CopyOrigin, findListScope, type ListScope } from './copy-form.ts'
@@ -17,19 +19,28 @@ import styles from './transfer.module.css'
 /** `context` is what the message list is reading, `scanFilter` is its current search or null, and `selected` are its selected rows. */
 interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
   readonly context: ListContext
+  /** The loaded rows, from top to bottom. */
+  readonly shown: readonly RowPosition[]
   /** The list's columns and sort order, which an export can adopt. */
   readonly table: ShownTable
 }
 
 /** Exports messages to a file, imports them from one, and copies them to a topic. */
-export function TransferMenu({ context, scanFilter, selected, table }: TransferMenuProps) {
+export function TransferMenu(props: TransferMenuProps) {
+  const { context, scanFilter, selected, listed } = props
+  // Live would otherwise change the rows of a copy, and restart its preview, while the dialog is open.
+  const [listedAtOpening, setListedAtOpening] = useState<typeof listed>(null)
   const [dialog, setDialog] = useState<'export' | 'import' | 'copy' | null>(null)
   const { connection } = context
   const isSet = 'topics' in context
   const readOnlyReason = useReadOnlyReason(connection)
+  const openCopy = () => {
+    setListedAtOpening(listed)
+    setDialog('copy')
+  }
   const singleTopicEntries = [
     { label: texts.transfer.import, disabledReason: readOnlyReason, run: () => setDialog('import') },
-    { label: texts.copy.ask, run: () => setDialog('copy') },
+    { label: texts.copy.ask, run: openCopy },
   ]
   const entries = [{ label: texts.transfer.export, run: () => setDialog('export') }, ...(isSet ? [] : singleTopicEntries)]
   return (
@@ -39,11 +50,15 @@ export function TransferMenu({ context, scanFilter, selected, table }: TransferM
           {texts.transfer.startExport}
         </Button>
       </Menu>
-      {dialog === 'export' && (
-        <ExportDialog context={context} table={table} scanFilter={scanFilter} onClose={() => setDialog(null)} />
-      )}
+      {dialog === 'export' && <ExportDialog {...props} onClose={() => setDialog(null)} />}
       {dialog === 'copy' && !isSet && (
-        <CopyDialog context={context} scanFilter={scanFilter} selected={selected} onClose={() => setDialog(null)} />
+        <CopyDialog
+          context={context}
+          scanFilter={scanFilter}
+          selected={selected}
+          listed={listedAtOpening}
+          onClose={() => setDialog(null)}
+        />
       )}
       {dialog === 'import' && !isSet && (
         <ImportDialog connection={connection} topic={context.topic} onClose={() => setDialog(null)} />
@@ -54,16 +69,30 @@ export function TransferMenu({ context, scanFilter, selected, table }: TransferM
 
 const words = texts.transfer
 
-interface ExportDialogProps extends Omit<TransferMenuProps, 'selected'> {
+interface ExportDialogProps extends TransferMenuProps {
   readonly onClose: () => void
 }
 
+type ExportScope = ListScope | 'selected-rows' | 'listed-rows'
+
 /** Asks which messages to export. */
-function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps) {
-  const [scope, setScope] = useState<ListScope>(findListScope({ context, scanFilter }))
-  const request = { ...chooseExportRange(context, scope), filter: scope === 'search-matches' ? scanFilter : null }
+function ExportDialog({ context, scanFilter, selected, listed, shown, table, onClose }: ExportDialogProps) {
+  // Live keeps changing the list, but the file must have the rows that the dialog has counted.
+  const [{ selectedRows, listedRows }] = useState(() => ({
+    selectedRows: selected.length === 0 ? undefined : orderSelection(selected, shown),
+    listedRows: listed === null || listed.length === 0 ? undefined : toExportedRows(listed),
+  }))
+  const [scope, setScope] = useState<ExportScope>(() => {
+    if (selectedRows !== undefined) return 'selected-rows'
+    return listedRows === undefined ? findListScope({ context, scanFilter }) : 'listed-rows'
+  })
+  const request =
+    scope === 'selected-rows' || scope === 'listed-rows'
+      ? { ...chooseExportRange(context, 'whole-topic'), rows: scope === 'selected-rows' ? selectedRows : listedRows }
+      : { ...chooseExportRange(context, scope), filter: scope === 'search-matches' ? scanFilter : null }
   const zone = useTimeZone()
-  const renderChoice = (value: ListScope, text: string) => (
+  const range = isWholeTopic(context) ? null : rangeText(context, zone)
+  const renderChoice = (value: ExportScope, text: string) => (
     <label className={styles.choice}>
       <input type="radio" name="part" checked={scope === value} onChange={() => setScope(value)} />
       <span>{text}</span>
@@ -73,9 +102,11 @@ function ExportDialog({ context, scanFilter, table, onClose }: ExportDialogProps
     <FileExport request={request} table={table} onClose={onClose}>
       <fieldset className={styles.choices}>
         <legend>{words.records}</legend>
-        {scanFilter !== null && renderChoice('search-matches', words.scanned(filterText(scanFilter), rangeText(context, zone)))}
-        {!isWholeTopic(context) && renderChoice('table-range', words.asTable(rangeText(context, zone)))}
-        {renderChoice('whole-topic', 'topics' in context ? 'All records of these topics' : words.all)}
+        {selectedRows && renderChoice('selected-rows', words.selected(selectedRows.positions.length))}
+        {listedRows && renderChoice('listed-rows', words.listed(listedRows.positions.length))}
+        {scanFilter !== null && renderChoice('search-matches', words.matches(filterText(scanFilter), range))}
+        {range !== null && renderChoice('table-range', words.asTable(range))}
+        {renderChoice('whole-topic', 'topics' in context ? words.allOfSet : words.all)}
       </fieldset>
     </FileExport>
   )

@@ -53,14 +53,21 @@ function statusText({ phase, request, progress }: TransferRun): string {
     case 'running':
       return describeRunning(request.kind, progress)
     case 'done':
-      return request.kind === 'export' && progress?.coverage?.gaps.some(isFailedRead) === true
-        ? 'Export incomplete: some topics could not be read.'
-        : words.done[request.kind]
+      return request.kind === 'export' ? describeExport(progress, request.rows?.positions.length) : words.done[request.kind]
     case 'cancelled':
       return words.cancelled[request.kind]
     case 'failed':
       return words.failed
   }
+}
+
+/** `chosenCount` is the number of rows, if the export was of rows and not of a range. */
+function describeExport(progress: TransferRun['progress'], chosenCount: number | undefined): string {
+  if (progress !== null && chosenCount !== undefined && progress.records < chosenCount)
+    return words.missingRows(chosenCount - progress.records, chosenCount)
+  return progress?.coverage?.gaps.some(isFailedRead) === true
+    ? 'Export incomplete: some topics could not be read.'
+    : words.done.export
 }
 
 /** Names the step that a running transfer is in. An import or a copy may be `checking` before it writes anything. */
@@ -83,8 +90,8 @@ function Figures({ run: { progress, phase, request } }: { readonly run: Transfer
   const rate = isResumedCopy ? undefined : rateText(progress)
   const figures = [
     words.records(progress.records),
-    isFilteredExport ? words.scanned(progress.scanned) : undefined,
-    expectedTotal === null ? undefined : words.ofAbout(expectedTotal),
+    isFilteredExport ? words.scanned(progress.scanned, expectedTotal) : undefined,
+    isFilteredExport || expectedTotal === null ? undefined : words.ofAbout(expectedTotal),
     formatBytes(progress.bytes),
     rate,
     formatDuration(progress.tookMs),

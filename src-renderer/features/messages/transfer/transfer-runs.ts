@@ -13,7 +13,7 @@ import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
 import { fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
-import { formatListTitle } from '../reading/read-context.ts'
+import { formatListTitle, type ListSource } from '../reading/read-context.ts'
 
 const words = texts.transferState
 
@@ -38,6 +38,10 @@ const runsMax = 20
 /** The transfers of this window, newest first. */
 export const useTransferRuns = create<{ readonly runs: readonly TransferRun[] }>(() => ({ runs: [] }))
 
+/** Names the topics of a transfer within a sentence. */
+export const describeTopics = (source: ListSource): string =>
+  'topics' in source && source.topics.kind === 'all' ? texts.transfer.allTopics : formatListTitle(source)
+
 let lastId = 0
 
 export function startTransfer(request: TransferRequest): number {
@@ -46,7 +50,7 @@ export function startTransfer(request: TransferRequest): number {
   const runToken = `${id}-${Math.random().toString(36).slice(2)}`
   const isCopy = request.kind === 'copy'
   void runTask({
-    title: words.task[request.kind](formatListTitle(request)),
+    title: words.task[request.kind](describeTopics(request)),
     run: signal => openStream(request, runToken, signal),
     // A copy is stopped gracefully, so that its last report says where to resume.
     stop: isCopy ? () => void bridge.call('transfer.stopCopy', { run: runToken }).catch(() => undefined) : undefined,
@@ -133,7 +137,7 @@ function showSuccess(request: TransferRequest, last: Progress | null): void {
     })
   const gaps = listGaps(last?.coverage ?? fullCoverage).map(toSentence)
   const detail = last === null ? '' : [...gaps, `${formatBytes(last.bytes)} · ${last.path}`].join(' ')
-  const title = (request.kind === 'export' ? words.exported : words.imported)(last?.records ?? 0, formatListTitle(request))
+  const title = (request.kind === 'export' ? words.exported : words.imported)(last?.records ?? 0, describeTopics(request))
   showToast({ level: 'info', title, detail })
 }
 
@@ -145,7 +149,7 @@ export const isFileExistsError = (failure: Failure | null): boolean => failure?.
 function showFailure(request: TransferRequest, failure: Failure): void {
   // The dialog asks whether to replace the file.
   if (isFileExistsError(failure)) return
-  const title = words.failedTitle[request.kind](formatListTitle(request))
+  const title = words.failedTitle[request.kind](describeTopics(request))
   showToast({ level: 'error', title, detail: [failure.message, failure.hint].filter(Boolean).join(' ') })
 }
 

@@ -1,0 +1,81 @@
+import { screen, waitFor } from '@testing-library/react'
+import type { ComponentProps } from 'react'
+import { expect, it } from 'vitest'
+import { fullCoverage } from '../../src-main/contract/coverage.ts'
+import { noExplanation } from '../../src-main/shared/query/explanation.ts'
+import { TransferMenu } from '../../src-renderer/features/messages/transfer/transfer-menu.tsx'
+import { neverRespond } from './harness/fake-bridge.ts'
+import { renderComponent } from './harness/render.tsx'
+
+const range = {
+  connection: 'local',
+  partitions: null,
+  isolation: 'read-committed',
+  start: { kind: 'newest' },
+  untilMs: null,
+} as const
+const context = { ...range, topic: 'orders', keyDecoder: 'auto', valueDecoder: 'auto' } as const
+const toRows = (...offsets: number[]) => offsets.map(offset => ({ partition: 0, offset }))
+const rows = toRows(9, 2, 5)
+const done = { path: 'x', records: 2, scanned: 2, bytes: 9, recordsTotal: 3, tookMs: 1, done: true }
+
+async function choose(entry: string, props: Partial<ComponentProps<typeof TransferMenu>> = {}) {
+  const table = { sorting: { column: 'time', descending: true }, columns: [] }
+  const defaults = {
+    context,
+    scanFilter: { kind: 'query', text: 'A-1' },
+    selected: [],
+    listed: rows,
+    shown: rows,
+    table,
+  } as const
+  const rendered = await renderComponent(<TransferMenu {...defaults} {...props} />, {
+    'app.info': neverRespond,
+    'topics.watch': neverRespond,
+    'masking.propose': neverRespond,
+    'masking.preview': neverRespond,
+    'transfer.previewCopy': neverRespond,
+    'transfer.export': [{ ...done, coverage: fullCoverage, explanation: noExplanation }],
+  })
+  await rendered.user.click(screen.getByRole('button', { name: 'Export and import' }))
+  await rendered.user.click(screen.getByRole('menuitem', { name: entry }))
+  return rendered
+}
+
+it.each([
+  ['The 3 listed records', {}, { positions: rows, keepsOrder: true }],
+  ['The 2 selected records', { selected: toRows(5, 9) }, { positions: toRows(9, 5), keepsOrder: true }],
+  ['The 2 selected records', { selected: toRows(5, 70) }, { positions: toRows(5, 70), keepsOrder: false }],
+  ['All matches of A-1', { listed: null }, undefined],
+])('exports %s by default (%#)', async (name, props, expected) => {
+  const { user, bridge } = await choose('Export…', props)
+  screen.getByRole('radio', { name, checked: true })
+  await user.click(screen.getByRole('button', { name: 'Export' }))
+  await waitFor(() => expect(bridge.inputs('transfer.export')).toHaveLength(1))
+  const [input] = bridge.inputs('transfer.export')
+  expect(input?.rows).toEqual(expected)
+  expect(Boolean(input?.filter)).toBe(expected === undefined)
+})
+
+it('does not call an export complete that lacks a row', async () => {
+  const { user, bridge } = await choose('Export…')
+  await user.click(screen.getByRole('button', { name: 'Export' }))
+  await waitFor(() => expect(bridge.inputs('transfer.export')).toHaveLength(1))
+  bridge.end('transfer.export')
+  await screen.findByText('Export incomplete: the file lacks 1 of 3 records.')
+})
+
+it('offers the listed rows of a topic set', async () => {
+  await choose('Export…', { context: { ...range, topics: { kind: 'all' }, decoders: [] } })
+  screen.getByRole('dialog', { name: 'Export all topics' })
+  screen.getByRole('radio', { name: 'The 3 listed records', checked: true })
+})
+
+it('copies the listed rows by their offsets', async () => {
+  const { user, bridge } = await choose('Copy to…')
+  await user.click(screen.getByRole('combobox', { name: 'To topic' }))
+  await user.paste('copied')
+  await waitFor(() =>
+    expect(bridge.inputs('transfer.previewCopy').at(-1)?.ranges).toMatchObject([9, 2, 5].map(fromOffset => ({ fromOffset }))),
+  )
+})
