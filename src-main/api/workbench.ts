@@ -53,6 +53,8 @@ export interface ApiOptions {
   readonly startWorker?: StartWorker | undefined
   /** Opens the system's folder dialog, if there is one. */
   readonly chooseFolder?: (() => Promise<string | null>) | undefined
+  /** Opens the system's Save dialog, if there is one. */
+  readonly chooseSavePath?: ((name: string) => Promise<string | null>) | undefined
   /** Shows a system notification. Without it, the UI does so. */
   readonly showNotification?: ShowNotification | undefined
   /** The memory of the whole app. Default: that of this process. */

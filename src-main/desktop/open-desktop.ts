@@ -1,6 +1,6 @@
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { getEnvironmentData } from 'node:worker_threads'
-import { app, dialog, safeStorage, utilityProcess } from 'electron'
+import { app, BrowserWindow, dialog, type SaveDialogOptions, safeStorage, utilityProcess } from 'electron'
 import { z } from 'zod'
 import { printError } from '../base/process/process-end.ts'
 import { readJsonFile, writeJsonFile } from '../settings/json-file.ts'
@@ -23,8 +23,20 @@ export const openDesktop = (options: Omit<AppOptions, 'door' | 'runtime' | 'secr
     secrets: keychainSecrets(join(app.getPath('userData'), 'secrets.json'), printError),
     startWorker: startUtilityWorker,
     chooseFolder: async () => (await dialog.showOpenDialog({ properties: ['openDirectory'] })).filePaths[0] ?? null,
+    chooseSavePath,
     memoryBytes: usedMemory(() => app.getAppMetrics(), Date.now),
   })
+
+async function chooseSavePath(name: string): Promise<string | null> {
+  const options: SaveDialogOptions = {
+    defaultPath: join(app.getPath('downloads'), basename(name)),
+    // Linux would otherwise replace a file without asking.
+    properties: ['showOverwriteConfirmation', 'createDirectory'],
+  }
+  const window = BrowserWindow.getFocusedWindow()
+  const { canceled, filePath } = await (window === null ? dialog.showSaveDialog(options) : dialog.showSaveDialog(window, options))
+  return canceled ? null : filePath
+}
 
 /** `sealed` maps each connection's id to its encrypted secret, in base64. */
 const secretsFileSchema = z.object({ version: z.literal(1), sealed: z.record(z.string().max(64), z.string().max(1_000_000)) })

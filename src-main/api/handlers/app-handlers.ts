@@ -46,10 +46,13 @@ export function appHandlers(
       return Promise.resolve(null)
     },
     'app.notices': (_input, { signal }) => notices.read(signal),
-    // Only the desktop app has a folder dialog.
+    // Only the desktop app has the system's dialogs.
     'app.chooseFolder': () =>
       workbench.chooseFolder?.() ??
       Promise.reject(refused('a browser cannot choose a folder on this computer', 'Type its path.')),
+    'app.chooseSavePath': ({ name }) =>
+      workbench.chooseSavePath?.(name) ??
+      Promise.reject(refused('a browser cannot choose a file on this computer', 'Type its path.')),
     'settings.read': () => Promise.resolve(settings.preferences()),
     async 'settings.write'(patch) {
       const next = changeSettings(settings, patch)

@@ -177,6 +177,8 @@ export const appCalls = {
   'app.notices': stream<Notice>()(noInput, { writes: false }),
   /** Opens the system's folder dialog, which only the desktop app has. Returns null if it was cancelled. */
   'app.chooseFolder': call<string | null>()(noInput, { writes: false }),
+  /** Opens the system's Save dialog with a suggested file name. The user confirms there that a file is replaced. Null if it was cancelled. */
+  'app.chooseSavePath': call<string | null>()(z.object({ name: z.string().min(1).max(255) }), { writes: false, internal: true }),
   'settings.read': call<Preferences>()(noInput, { writes: false }),
   'settings.write': call<Preferences>()(preferencesPatch, { writes: false }),
   /** The schema folder: its current content, then every change. */

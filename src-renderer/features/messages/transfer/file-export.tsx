@@ -1,5 +1,9 @@
 import { useState, type ReactNode } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import { bridge } from '../../../bridge/bridge.ts'
+import { isDesktop } from '../../../bridge/port.ts'
+import { FailureText } from '../../../widgets/display/states.tsx'
+import { useAction } from '../../../widgets/use-action.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
@@ -44,12 +48,18 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
   const [runId, setRunId] = useState<number | null>(null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const path = typedPath ?? fileName('topics' in request ? 'topics' : request.topic, format, openedAtText)
-  const start = ({ overwrite }: { readonly overwrite: boolean }) => {
+  const start = (target: { readonly path: string; readonly overwrite: boolean }) => {
     // `withEnvelopes` adds each record's schema and wire format to the file, so that an import can serialize it in the same way.
-    const file = { format, path: path.trim(), overwrite, ...(format === 'jsonl' && { withEnvelopes: true }) }
+    const file = { format, ...target, ...(format === 'jsonl' && { withEnvelopes: true }) }
     const layout = table === undefined ? {} : toLayoutRequest(table, format, zone)
     if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }))
   }
+  const saveAs = useAction(async () => {
+    const chosenPath = await bridge.call('app.chooseSavePath', { name: path })
+    // The system's dialog has already asked whether to replace the file.
+    if (chosenPath !== null) start({ path: chosenPath, overwrite: true })
+  })
+  const submit = () => (isDesktop() ? void saveAs.run() : start({ path: path.trim(), overwrite: false }))
   const fileExists = run !== undefined && isFileExistsError(run.failure)
   const showsForm = run === undefined || fileExists
   return (
@@ -58,11 +68,11 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
       isOpen
       onClose={onClose}
       widthPx={600}
-      onSubmit={() => showsForm && start({ overwrite: false })}
+      onSubmit={() => showsForm && submit()}
       note={fileExists && <ExistsNote />}
       actions={
         showsForm ? (
-          <FormActions exists={fileExists} onReplace={() => start({ overwrite: true })} />
+          <FormActions exists={fileExists} onReplace={() => start({ path: path.trim(), overwrite: true })} />
         ) : (
           <TransferActions run={run} onAgain={() => setRunId(null)} onClose={onClose} />
         )
@@ -87,7 +97,8 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
             </div>
           )}
           <ExportSummary table={table} format={format} keepsListOrder={request.rows?.keepsOrder === true} />
-          <TextField label={words.file} value={path} onChange={setTypedPath} mono hint={<FolderHint />} />
+          {!isDesktop() && <TextField label={words.file} value={path} onChange={setTypedPath} mono hint={<FolderHint />} />}
+          {saveAs.failure !== undefined && <FailureText failure={saveAs.failure} />}
         </>
       ) : (
         <TransferState run={run} />
@@ -123,7 +134,7 @@ const FormActions = ({ exists, onReplace }: FormActionsProps) => (
       </Button>
     )}
     <Button key="export" tone="primary" submits>
-      {words.startExport}
+      {isDesktop() ? words.export : words.startExport}
     </Button>
   </>
 )
