@@ -29,6 +29,7 @@ export type PageAction =
   | 'secure-cluster'
   | 'toggle-plaintext'
   | 'take-slice'
+  | 'slice-list'
   | 'open-bundle'
   | 'delete-shop'
   | `add-${'acl' | 'user' | 'quota' | 'token'}`

@@ -10,7 +10,7 @@ import { Segmented } from '../../widgets/controls/segmented.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { FileFields, Line, LocalNames, Tags } from './form-fields.tsx'
-import { type SliceForm, type SliceSpan, spanFields } from './slice-form.ts'
+import { type SliceForm, type SliceSpan, spanFields, withoutList } from './slice-form.ts'
 import { texts } from './texts.ts'
 import { QueryBox } from '../../common/query-box/query-box.tsx'
 
@@ -37,7 +37,9 @@ export function SliceSourceLines({ form, onChange, onAddConnection }: SliceSourc
   // The chosen topics and groups are cleared, because they belong to the previous connection. So are the masking choices for those topics,
   // `keptFields` and `confirmedNames`.
   const changeConnection = (connection: string) =>
-    onChange({ connection, topics: [], groups: [], keptFields: new Map(), confirmedNames: new Map() })
+    onChange({ connection, ...withoutList, topics: [], groups: [], keptFields: new Map(), confirmedNames: new Map() })
+  // A list's decoders were chosen for its one topic.
+  const changeTopics = (topics: readonly string[]) => onChange({ topics, decoders: null })
   const topicsFailure = topicList?.failure
   const noTopicsText = topicList === undefined ? sliceTexts.loadingTopics : sliceTexts.noTopics
   const rateOptions = [
@@ -63,10 +65,16 @@ export function SliceSourceLines({ form, onChange, onAddConnection }: SliceSourc
         />
       </Line>
       <Line name={sliceTexts.topics}>
-        <Tags chosen={form.topics} options={topicOptions} add={sliceTexts.addTopic} onChange={topics => onChange({ topics })} />
+        <Tags chosen={form.topics} options={topicOptions} add={sliceTexts.addTopic} onChange={changeTopics} />
         {topicsFailure !== undefined && <FailureText failure={topicsFailure} />}
         {topicsFailure === undefined && topicOptions.length === 0 && <span className="muted">{noTopicsText}</span>}
       </Line>
+      {form.partitions !== null && (
+        <Line name={sliceTexts.partitions}>
+          <span>{form.partitions.join(', ')}</span>
+          <Button onClick={() => onChange({ partitions: null })}>{sliceTexts.allPartitions}</Button>
+        </Line>
+      )}
     </>
   )
 }

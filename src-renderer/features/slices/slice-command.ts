@@ -13,14 +13,17 @@ type Source = Pick<ConnectionView, 'kind' | 'name' | 'bootstrap' | 'security' | 
  * `brokerbench slice -b kafka:9092 --topic orders --newest 100`. The `span` says which records of each topic are taken.
  */
 export function sliceCommand(
-  { topics, span, filter, groups, masking, bytesPerSecond, target }: SliceRequest,
+  { topics, span, partitions, filter, decoders, groups, masking, bytesPerSecond, target }: SliceRequest,
   source: Source,
 ): string {
   const options: Option[] = [
     ...sourceOptions(source),
     ...(topics ?? []).map((topic): Option => ['--topic', topic]),
     ...spanOptions(span ?? { kind: 'all' }),
+    ...optional('--partition', partitions?.join() ?? null),
     ...(filter ? queryOptions(filterToDraft(filter)) : []),
+    ...decoderOption('--key-decoder', decoders?.keyDecoder),
+    ...decoderOption('--value-decoder', decoders?.valueDecoder),
     ...(groups ?? []).map((group): Option => ['--group', group]),
     ...(masking?.anonymize === true ? [['--anonymize'] as const] : []),
     ...(masking?.keepSafe === true ? [['--keep-safe'] as const] : []),
@@ -35,6 +38,8 @@ export function sliceCommand(
 }
 
 const optional = (name: string, value: string | null): Option[] => (value === null ? [] : [[name, value]])
+
+const decoderOption = (name: string, decoder = 'auto'): Option[] => optional(name, decoder === 'auto' ? null : decoder)
 
 /** Prefers the bootstrap address, which works on any machine. Authentication and tunnels need the saved connection. */
 function sourceOptions({ kind, name, bootstrap, security, route: tunnel, registry }: Source): Option[] {

@@ -77,6 +77,7 @@ export function SliceDialog({ pageConnection, initialForm, onClose }: SliceDialo
       />
       <SliceSpanLine form={form} onChange={change} />
       <SliceQueryLine form={form} onChange={change} />
+      <Warnings notes={form.differences} />
       {lastPreview !== undefined && <SliceGroupsLine form={form} onChange={change} preview={lastPreview} />}
       <SliceTargetLine form={form} onChange={change} names={localTopicNames} hasLocal={localConnection !== undefined} />
       <MaskingSection
@@ -86,7 +87,7 @@ export function SliceDialog({ pageConnection, initialForm, onClose }: SliceDialo
         source={source}
         targetOf={topic => describeTarget(target, localConnection, topic)}
       />
-      <PreviewNotes preview={preview.data} />
+      <Warnings notes={preview.data?.notes ?? []} />
       {sourceConnection !== undefined && !('problem' in request) && (
         // The CLI command that takes the same slice.
         <Line name={sliceTexts.command}>
@@ -113,7 +114,10 @@ function usePreview(form: SliceForm) {
   const span = parseSpan(form, timeOptions)
   const hasTopics = form.topics.length > 0
   // With a null input, no preview is requested.
-  const input = hasTopics && !('problem' in span) ? { connection: form.connection, topics: [...form.topics], span } : null
+  const input =
+    hasTopics && !('problem' in span)
+      ? { connection: form.connection, topics: [...form.topics], partitions: form.partitions && [...form.partitions], span }
+      : null
   const debouncedInput = useDebounced(input, debounceMs)
   const preview = useCall('slices.preview', debouncedInput)
   const lastPreview = useLastDefined(preview.data)
@@ -126,8 +130,8 @@ function usePreview(form: SliceForm) {
   }
 }
 
-const PreviewNotes = ({ preview }: { readonly preview: SlicePreview | undefined }) =>
-  preview?.notes.map(note => (
+const Warnings = ({ notes }: { readonly notes: readonly string[] }) =>
+  notes.map(note => (
     <p key={note} className="warn">
       {note}
     </p>

@@ -2,6 +2,8 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { type ParsedTime, parseEndTime, parseTime, type TimeParseOptions } from '../../../src-main/shared/time/parse-time.ts'
 import type { Masking } from '../../../src-main/contract/masking.ts'
 import { anonymizeExcept, type Treatment } from '../../common/masking/anonymize.ts'
+import type { SliceOrigin } from '../../navigation/slice-origin.ts'
+import { tryCompilePattern } from '../../navigation/topic-set.ts'
 import { texts } from './texts.ts'
 import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import type { QueryDraft, QueryOptions } from '../../../src-main/shared/query/query-text.ts'
@@ -30,6 +32,10 @@ export interface FileTarget {
 export interface SliceForm {
   readonly connection: string
   readonly topics: readonly string[]
+  /** Null means all. Like `decoders` and `differences`, it can only come from a list of messages. */
+  readonly partitions: SliceOrigin['partitions']
+  readonly decoders: SliceOrigin['decoders']
+  readonly differences: SliceOrigin['differences']
   readonly span: SliceSpan['kind']
   /** The text of the span fields. Only those that `spanFields` lists for the chosen span are used. */
   readonly typed: Readonly<Record<SpanField, string>>
@@ -51,9 +57,13 @@ export interface SliceForm {
   readonly file: FileTarget
 }
 
+/** The fields that describe a list of messages, as they are without one. */
+export const withoutList = { partitions: null, decoders: null, differences: [] } as const
+
 export const newForm = (connection: string, topics: readonly string[], target: SliceForm['target']): SliceForm => ({
   connection,
   topics,
+  ...withoutList,
   span: 'newest',
   typed: { records: '10000', from: '', until: '', first: '', last: '', key: '' },
   query: emptyDraft,
@@ -68,6 +78,24 @@ export const newForm = (connection: string, topics: readonly string[], target: S
   names: new Map(),
   file: { path: 'slice.bundle', overwrite: false },
 })
+
+/** Fills in the form from a list of messages. `clusterTopics` are the names from which a pattern selects. */
+export function applyOrigin(
+  form: SliceForm,
+  { topics: set, span, ...origin }: SliceOrigin,
+  clusterTopics: readonly string[],
+): SliceForm {
+  const pattern = set.kind === 'pattern' ? tryCompilePattern(set.pattern) : /^/
+  const topics = set.kind === 'names' ? set.names : clusterTopics.filter(topic => pattern?.test(topic))
+  return { ...form, ...origin, topics, span: span?.kind ?? form.span, typed: { ...form.typed, ...formatBounds(span) } }
+}
+
+function formatBounds(span: SliceOrigin['span']): Partial<SliceForm['typed']> {
+  // A local time can be ambiguous when the clocks change.
+  const formatTime = (ms: number | null) => (ms === null ? '' : new Date(ms).toISOString())
+  if (span?.kind === 'times') return { from: formatTime(span.fromMs), until: formatTime(span.untilMs) }
+  return span?.kind === 'offsets' ? { first: String(span.first ?? ''), last: String(span.last ?? '') } : {}
+}
 
 export const spanFields: Readonly<Record<SliceSpan['kind'], readonly SpanField[]>> = {
   newest: ['records'],
@@ -158,7 +186,7 @@ export function buildSliceRequest(
   names: Record<string, string>,
   timeOptions: QueryOptions = {},
 ): SliceRequest | Problem {
-  const { connection, topics, bytesPerSecond } = form
+  const { connection, topics, partitions, decoders, bytesPerSecond } = form
   if (topics.length === 0) return { problem: words.noTopic }
   if ('problem' in span) return span
   const { error } = parseQuery(form.query.text)
@@ -170,7 +198,9 @@ export function buildSliceRequest(
     connection,
     topics: [...topics],
     span,
+    ...(partitions && { partitions: [...partitions] }),
     ...(filter && { filter }),
+    ...(filter && decoders && { decoders }),
     groups: [...form.groups],
     masking: buildMasking(form),
     bytesPerSecond,

@@ -1,12 +1,14 @@
 import { useState } from 'react'
 import { useConnection, useConnections } from '../../common/cluster/connections.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
+import { parseSliceOrigin } from '../../navigation/slice-origin.ts'
+import { useTopics } from '../../bridge/use-topics.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Page, Stack } from '../../widgets/layout/layout.tsx'
 import { EmptyState } from '../../widgets/display/states.tsx'
 import { OpenBundleDialog } from './bundle-dialogs.tsx'
 import { SliceDialog } from './slice-dialog.tsx'
-import { newForm, type SliceForm } from './slice-form.ts'
+import { applyOrigin, newForm, type SliceForm } from './slice-form.ts'
 import { SliceHead } from './slice-head.tsx'
 import { routeOfRun, useLocalConnection, useSliceRun } from './slice-run.ts'
 import { texts } from './texts.ts'
@@ -26,10 +28,18 @@ export function SlicesPage({ connection }: { readonly connection: string }) {
   const run = useSliceRun(state => state.run)
   const [form, setForm] = useState<SliceForm | null>(null)
   const [isOpeningBundle, setOpeningBundle] = useState(false)
-  const takeSlice = (source: string, topic = '') => {
+  const topicList = useTopics(connection)
+  const createForm = (source: string, topics: readonly string[]) => {
     const canImportLocally = localConnection !== undefined && localConnection.id !== source
-    setForm(newForm(source, topic === '' ? [] : [topic], canImportLocally ? 'local' : 'bundle'))
+    return newForm(source, topics, canImportLocally ? 'local' : 'bundle')
   }
+  const takeSlice = (source: string, topic = '') => setForm(createForm(source, topic === '' ? [] : [topic]))
+  const sliceList = (subject: string) => {
+    const names = topicList?.topics.filter(it => !it.internal).map(it => it.name) ?? []
+    setForm(applyOrigin(createForm(connection, []), parseSliceOrigin(subject), names))
+  }
+  // A list's pattern can only be resolved once the topics have loaded.
+  usePageAction({ kind: 'slices', connection }, 'slice-list', topicList === undefined ? undefined : sliceList)
   // The command palette and other pages can trigger these two actions.
   usePageAction({ kind: 'slices', connection }, 'take-slice', topic => takeSlice(connection, topic))
   usePageAction({ kind: 'slices', connection }, 'open-bundle', () => setOpeningBundle(true))

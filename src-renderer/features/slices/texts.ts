@@ -31,6 +31,8 @@ export const texts = {
     noGroups: 'No group has committed offsets in these topics.',
     topics: 'Topics',
     addTopic: 'Add topic',
+    partitions: 'Partitions',
+    allPartitions: 'Take all partitions',
     groups: 'Group offsets',
     addGroup: 'Add group',
     span: 'Records',

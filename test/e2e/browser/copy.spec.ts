@@ -146,6 +146,26 @@ test('copies all matches of a search, or the selected ones', async ({ page, serv
   await expect(rows).toHaveText(values([9, 7, 5, 3, 1]))
 })
 
+test('takes the matches of a search to the local cluster as a slice', async ({ page, serve }) => {
+  await fill(serve.bootstrap, 'sliced', numbered(10))
+  const calls = await connectWorkbench(serve.workbench)
+  const { id } = (await calls.call('connections.add', { name: 'Production', bootstrap: serve.bootstrap.split(',') })) as {
+    id: string
+  }
+  calls.close()
+  await openWorkbench(page, serve.workbench)
+  await page.evaluate(hash => void (location.hash = hash), `#/${id}/topic/sliced/messages/query/odd`)
+  await expect(recordRows(page).filter({ hasText: /k\d/ })).toHaveCount(5)
+  await page.getByRole('button', { name: 'Export and import' }).click()
+  await page.getByRole('menuitem', { name: 'Take a slice…' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Take a slice' })
+  await expect(dialog.getByLabel('Local name of sliced')).toHaveValue('sliced-from-production')
+  await dialog.getByRole('button', { name: 'Take slice' }).click()
+  const result = page.getByRole('region', { name: 'Slice of Production' })
+  await expect(result).toContainText('Imported 5 records from Production.')
+  await expect(result).toContainText(/fields? (was|were) masked/)
+})
+
 test('records that are refused beyond the preview can be left out', async ({ page, serve }) => {
   await fill(serve.bootstrap, 'one-refused', [...numbered(60_000), { key: null, value: 'refused' }, ...numbered(2)])
   await openWorkbench(page, serve.workbench)

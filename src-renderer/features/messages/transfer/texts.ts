@@ -162,6 +162,17 @@ export const texts = {
     open: 'Open target topic',
   },
 
+  /** The menu's entry, and how a slice differs from the list from which it was started. */
+  slice: {
+    take: 'Take a slice…',
+    droppedFilter: (filter: string) =>
+      `The list also filters by ${filter}. Add that to the query, or the slice will have more records.`,
+    droppedEndTime: 'A slice by offsets has no end time, so it may have more records than the list.',
+    widerOffsets: 'A slice takes the same offsets from every partition, so it may have more records than the list.',
+    droppedDecoders:
+      'The slice detects the formats of these topics, so the query may match other records than with your decoders.',
+  },
+
   /** The progress and the result of a running export, import or copy. */
   transferState: {
     names: { export: 'Export', import: 'Import', copy: 'Copy' },

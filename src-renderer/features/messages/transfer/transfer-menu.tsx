@@ -8,6 +8,8 @@ import { orderSelection, toExportedRows } from './chosen-rows.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
 import { type CopyOrigin, findListScope, type ListScope } from './copy-form.ts'
+import { toSliceOrigin } from './list-slice.ts'
+import { openSliceOfList } from '../../../navigation/slice-origin.ts'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -25,7 +27,7 @@ interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
   readonly table: ShownTable
 }
 
-/** Exports messages to a file, imports them from one, and copies them to a topic. */
+/** Exports messages to a file, imports them from one, copies them to a topic, and starts a slice of them. */
 export function TransferMenu(props: TransferMenuProps) {
   const { context, scanFilter, selected, listed } = props
   // Live would otherwise change the rows of a copy, and restart its preview, while the dialog is open.
@@ -42,7 +44,11 @@ export function TransferMenu(props: TransferMenuProps) {
     { label: texts.transfer.import, disabledReason: readOnlyReason, run: () => setDialog('import') },
     { label: texts.copy.ask, run: openCopy },
   ]
-  const entries = [{ label: texts.transfer.export, run: () => setDialog('export') }, ...(isSet ? [] : singleTopicEntries)]
+  const entries = [
+    { label: texts.transfer.export, run: () => setDialog('export') },
+    ...(isSet ? [] : singleTopicEntries),
+    { label: texts.slice.take, run: () => openSliceOfList(connection, toSliceOrigin(context, scanFilter, listed)) },
+  ]
   return (
     <>
       <Menu entries={entries} align="end">
