@@ -1,5 +1,5 @@
-// The footer of a topic's Messages view. That view gets its rows in one of three ways: from a search (`scan`), from following new
-// records (`live`), or page by page from the `pager`, whose `window` is the range of rows that is currently loaded.
+// The footer of a topic's Messages view. Its stored rows come from a search (`scan`), or page by page from the `pager`, whose `window` is
+// the range of rows that is currently loaded.
 import { useMemo } from 'react'
 import { useTopicSummary } from '../../../bridge/use-topics.ts'
 import { recordsText, type RecordCount } from '../../../common/topics/topic-amounts.ts'
@@ -35,9 +35,9 @@ interface MessagesFootProps {
 
 /** The footer below the table: the progress of reading or searching, and the copy, export and link buttons. */
 export function MessagesFoot({ messages, columns, selection, order, onCopyLink }: MessagesFootProps) {
-  const { context, reading, scan, live, rows } = messages
+  const { context, reading, scan, live, rows, liveStart, openEnd } = messages
   const shownRows = useMemo(() => (order.isNewestFirst ? rows.toReversed() : rows), [rows, order.isNewestFirst])
-  const isWholeResult = live !== null || (scan !== null && isSearchComplete(scan))
+  const isWholeResult = liveStart !== null || (scan !== null && isSearchComplete(scan))
   // Live rows are in arrival order, which the export of a range cannot reproduce, so it is sorted by time.
   const exportedTable = {
     sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst },
@@ -53,17 +53,17 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
       <span className={styles.selected} aria-live="polite">
         {selection.keys !== null && words.selected(selection.keys.size)}
       </span>
-      {scan?.request.filter === null && <LoadedPages scan={scan} shownCount={rows.length} />}
+      {live === null && scan?.request.filter === null && <LoadedPages scan={scan} shownCount={rows.length} />}
       {scan?.request.filter && !reading.awaitsPlan && (
         <SearchProgress scan={scan} onWholeTopic={reading.plan ? undefined : expandToWholeTopic} />
       )}
       {live !== null && <LiveStatus live={live} hasUnsubmittedQuery={Boolean(messages.unsubmittedText)} />}
-      {messages.isPaging && <LoadedRange {...messages} isSorted={order.isByColumn} />}
+      {live === null && messages.isPaging && <LoadedRange {...messages} isSorted={order.isByColumn} />}
       <div className={styles.footActions}>
         <CopyRowsMenu
           choice={{ ...columns.choice, shown: columns.exported }}
           rows={rows}
-          warning={live === null ? undefined : describeUnlisted(live.shown)}
+          warning={describeUnlisted(openEnd)}
           complete={copiedRows =>
             loadFullRows(order.isNewestFirst ? copiedRows.toReversed() : copiedRows, rowReader(context, columns.rowFields))
           }
