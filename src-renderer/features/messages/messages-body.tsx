@@ -77,9 +77,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
   const columns = useMessageColumns({
     context,
     setColumns: isSet ? { hasWaits, hasMatches: queryBox.submittedFilter !== null } : null,
-    listId: unsortedMessages.listId,
     rows: drawnRows,
-    resultRows: loadedRows,
     formats,
     fields,
     setFields: unsortedMessages.setFields,

@@ -45,9 +45,7 @@ export interface ColumnsInput {
   readonly context: ListContext
   /** Null for one topic. */
   readonly setColumns: SetColumns | null
-  readonly listId?: string
   readonly rows: readonly RecordRow[]
-  readonly resultRows?: readonly RecordRow[]
   readonly formats: RowFormats
   /** The paths of the fields that the user has stored as columns for this topic. */
   readonly fields: readonly string[]
