@@ -2,6 +2,7 @@
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { DownloadButton } from '../../common/files/download-button.tsx'
 import { PageHead } from '../../common/monitoring/headline.tsx'
+import { estimateRemainingMs } from '../../common/remaining-time.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ProgressBar } from '../../widgets/display/progress-bar.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
@@ -9,14 +10,7 @@ import { Contents } from './slice-contents.tsx'
 import { RecordCards } from './record-cards.tsx'
 import { selectFields, compareWithCopy } from './preview-fields.ts'
 import type { SliceForm } from './slice-form.ts'
-import {
-  closeSliceRun,
-  estimateRemainingMs,
-  summarizeRun,
-  type SliceRun,
-  describeTarget,
-  useLocalConnection,
-} from './slice-run.ts'
+import { closeSliceRun, summarizeRun, type SliceRun, describeTarget, useLocalConnection } from './slice-run.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
@@ -66,7 +60,7 @@ function SliceProgressView({ run }: { readonly run: SliceRun }) {
   const { progress, form } = run
   const recentRecord = progress?.recent ?? null
   const target = describeTarget(run, useLocalConnection(), recentRecord?.topic ?? '')
-  const remainingMs = estimateRemainingMs(run)
+  const remainingMs = estimateRemainingMs(run.pace, 1 - (progress?.fraction ?? 0))
   const stepText = [words.phases[progress?.phase ?? 'planning'], remainingMs === null ? '' : words.left(remainingMs)]
     .filter(Boolean)
     .join(', ')

@@ -5,6 +5,7 @@ import { create } from 'zustand'
 import { plural } from '../../../src-main/shared/text/numbers.ts'
 import type { SliceProgress } from '../../../src-main/contract/views/slices.ts'
 import { failureOf } from '../../bridge/bridge.ts'
+import { type Pace, trackPace } from '../../common/remaining-time.ts'
 import { routeId } from '../../navigation/route.ts'
 import { openPage, findActiveRoute } from '../../navigation/tabs.ts'
 import { runTask, type TaskState } from '../../tasks/tasks.ts'
@@ -33,8 +34,8 @@ export interface SliceDescription {
 }
 
 export interface SliceRun extends SliceDescription, TaskState<SliceProgress> {
-  /** The elapsed time (`progress.tookMs`) at which the current step, such as reading or importing, began. */
-  readonly stepStartMs: number
+  /** The pace of the current step, such as reading or importing, in fractions of it. */
+  readonly pace: Pace | null
 }
 
 /** Only one slice runs at a time. Its result stays until the user closes it. */
@@ -71,16 +72,13 @@ export function startSlice(
   })
 }
 
-/** Carries two things over from the previous state: when the current step began, and the last copied record if the update has none. */
-function mergeProgress(
-  update: SliceProgress | null,
-  previousState: SliceRun | undefined,
-): Pick<SliceRun, 'progress' | 'stepStartMs'> {
+/** Carries two things over from the previous state: the pace of the current step, and the last copied record if the update has none. */
+function mergeProgress(update: SliceProgress | null, previousState: SliceRun | undefined): Pick<SliceRun, 'progress' | 'pace'> {
   const previousProgress = previousState?.progress
-  const isSameStep = update?.phase === previousProgress?.phase
-  const stepStartMs = (isSameStep ? previousState?.stepStartMs : update?.tookMs) ?? 0
-  if (update === null) return { progress: null, stepStartMs }
-  return { progress: { ...update, recent: update.recent ?? previousProgress?.recent ?? null }, stepStartMs }
+  if (update === null) return { progress: null, pace: null }
+  const stepPace = update.phase === previousProgress?.phase ? (previousState?.pace ?? null) : null
+  const pace = trackPace(stepPace, { done: update.fraction ?? 0, tookMs: update.tookMs })
+  return { progress: { ...update, recent: update.recent ?? previousProgress?.recent ?? null }, pace }
 }
 
 /** A slice has succeeded if and only if its report arrived, however its stream ended. */
@@ -147,15 +145,6 @@ function describeCaveat({ leftOut, masking: maskReports, masked: maskedFields }:
   const unmaskedPrivateFields = maskReports?.flatMap(it => it.looksPrivate) ?? []
   if (unmaskedPrivateFields.length > 0) return runTexts.keptPrivate(unmaskedPrivateFields.length)
   return maskedFields.length === 0 ? runTexts.notMasked : runTexts.masked(maskedFields.length)
-}
-
-/** Estimates the time left in the current step, rounded up to seconds. Null during its first second. */
-export function estimateRemainingMs({ progress, stepStartMs }: SliceRun): number | null {
-  if (progress === null || !progress.fraction) return null
-  const elapsedMs = progress.tookMs - stepStartMs
-  if (elapsedMs < 1_000) return null
-  const remainingMs = elapsedMs * (1 / progress.fraction - 1)
-  return Math.ceil(remainingMs / 1_000) * 1_000
 }
 
 /** Undefined if the app is running without a local cluster. */

@@ -1,6 +1,7 @@
 // The controls and the progress line of the Keys view, which reads a whole topic to list the latest record of each key.
 // The view shows either one point in time, at which a key is present or deleted, or how the keys changed since an earlier point.
 import type { KeysProgress, KeyState } from '../../../../src-main/contract/views/keys.ts'
+import { estimateRemainingMs, usePace } from '../../../common/remaining-time.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { formatCount, formatDuration } from '../../../../src-main/shared/text/numbers.ts'
@@ -11,8 +12,6 @@ import { texts } from './texts.ts'
 import type { KeyList } from './use-key-rows.ts'
 
 const progressTexts = texts.progress
-/** The remaining time is estimated only after reading for this long. */
-const estimateAfterMs = 2_000
 
 interface KeyStatesProps {
   readonly list: KeyList | null
@@ -59,13 +58,6 @@ export function KeyStates({ list, isCompared, mayLackEarlierValues, states, onSt
   )
 }
 
-/** Estimates the remaining time. Null until there is enough progress to extrapolate from. */
-function formatTimeLeft({ offsetsDone, offsetsTotal, tookMs }: KeysProgress): string | null {
-  if (offsetsDone === 0 || tookMs < estimateAfterMs) return null
-  const leftMs = (tookMs * (offsetsTotal - offsetsDone)) / offsetsDone
-  return formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
-}
-
 interface ProgressProps {
   readonly progress: KeysProgress
   /** Whether the table shows the topic's current keys, not those at a past time. Only then does the line say when they were read. */
@@ -76,7 +68,8 @@ interface ProgressProps {
 /** Shows the progress of reading the topic. */
 export function Progress({ progress, isNow, isSorting }: ProgressProps) {
   const zone = useTimeZone()
-  const { isDone, records, keys, asOfMs } = progress
+  const { isDone, records, keys, asOfMs, offsetsDone, offsetsTotal, tookMs } = progress
+  const remainingMs = estimateRemainingMs(usePace({ done: offsetsDone, tookMs }), offsetsTotal - offsetsDone)
   if (isDone)
     return (
       <span role="status">
@@ -86,7 +79,9 @@ export function Progress({ progress, isNow, isSorting }: ProgressProps) {
         {progress.offsetsDeleted > 0 && <span title={progressTexts.deletedHint}> · {progressTexts.deleted}</span>}
       </span>
     )
-  return <span role="status">{progressTexts.running(records, keys, formatTimeLeft(progress))}</span>
+  return (
+    <span role="status">{progressTexts.running(records, keys, remainingMs === null ? null : formatDuration(remainingMs))}</span>
+  )
 }
 
 /** Replaces the `Read again` button while the topic is being read. */

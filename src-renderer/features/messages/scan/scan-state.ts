@@ -19,6 +19,7 @@ import type {
   ScanProgress,
 } from '../../../../src-main/contract/views/search.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
+import { estimateRemainingMs, type Pace, trackPace } from '../../../common/remaining-time.ts'
 import type { ListContext } from '../reading/read-context.ts'
 import { plural } from '../../../../src-main/shared/text/numbers.ts'
 import { texts } from './texts.ts'
@@ -87,6 +88,8 @@ export interface ScanState {
   readonly before: ScanCounts
   /** The counts of the current run. */
   readonly now: ScanCounts
+  /** The pace of the current run, in offsets. */
+  readonly pace: Pace | null
   /**
    * A gap is a part that could not be searched, such as a partition that could not be read. `before` has the gaps of earlier runs that
    * won't be retried, and `now` those of the current run.
@@ -109,6 +112,7 @@ export const startedScan: ScanState = {
   logEnds: null,
   before: noCounts,
   now: noCounts,
+  pace: null,
   gaps: { before: [], now: [] },
 }
 
@@ -158,6 +162,7 @@ function withNewRun(state: ScanState): ScanState {
     awaitsRanges: remaining === null,
     before: totals(state),
     now: noCounts,
+    pace: null,
     gaps: { before: keptGaps, now: [] },
   }
 }
@@ -214,6 +219,7 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
     logEnds: progress.logEnds ?? state.logEnds,
     // A report has the counts of the whole run so far, so it replaces the previous counts.
     now: progress,
+    pace: trackPace(state.pace, { done: progress.offsetsDone, tookMs: progress.tookMs }),
     gaps: { ...state.gaps, now: progress.coverage.gaps },
   }
 }
@@ -313,12 +319,12 @@ const appendRemainder = (reasonText: string, state: ScanState): string => `${rea
 
 const countRemainingOffsets = ({ remaining }: ScanState): number => countOffsets(remaining ?? [])
 
-/** Says how many offsets are left, and how long they will take. Empty if none are left. */
+/** Says how many offsets are left, and how long they will take if that can be estimated. Empty if none are left. */
 function describeRemainder(state: ScanState): string {
   const remainingOffsets = countRemainingOffsets(state)
   if (remainingOffsets === 0) return ''
-  const { offsetsDone, scanned, tookMs } = totals(state)
-  const remainingMs = offsetsDone === 0 ? null : (remainingOffsets * tookMs) / offsetsDone
+  const { offsetsDone, scanned } = totals(state)
+  const remainingMs = estimateRemainingMs(state.pace, remainingOffsets)
   const hasOffsetsWithoutRecords = scanned < offsetsDone
   return scanTexts.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
 }

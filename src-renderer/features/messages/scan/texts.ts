@@ -45,7 +45,7 @@ export const texts = {
     name: 'Search progress',
     running: 'Searching…',
     left: (offsets: number, hasGaps: boolean, ms: number | null) =>
-      `${hasGaps ? 'Up to ' : ''}${formatCount(offsets)} left${ms === null || ms < 1_000 ? '' : `, about ${formatDuration(Math.round(ms / 1_000) * 1_000)}`}`,
+      `${hasGaps ? 'Up to ' : ''}${formatCount(offsets)} left${ms === null ? '' : `, about ${formatDuration(ms)}`}`,
     nothing: 'This range has no records.',
     done: (records: number, topics: number | undefined, note: string | null) =>
       `Done: ${plural(records, 'record')} searched${topics === undefined ? '' : ` in ${plural(topics, 'topic')}`}${note === null ? '' : `; ${note}`}`,

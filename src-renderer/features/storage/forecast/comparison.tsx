@@ -2,6 +2,7 @@
 // if the user is trying out other ("what-if") settings.
 // Each column has two sources. The forecast for retention is available at once. The forecast for a *pass*, which is one run of the log
 // cleaner, requires reading the log. Of a large log, only the start is read for an estimate, until the user requests an exact count.
+import { estimateRemainingMs, extrapolateMs, usePace, type WorkSample } from '../../../common/remaining-time.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { formatBytes, formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { ProgressBar } from '../../../widgets/display/progress-bar.tsx'
@@ -38,7 +39,7 @@ export function ForecastComparison({ forecasts }: { readonly forecasts: Forecast
           ))}
         </tbody>
       </table>
-      {counting !== null && <PassProgress pass={pickSlowerPass(currentPass, whatIfPass)} counting={counting} />}
+      {counting !== null && <PassProgress currentPass={currentPass} whatIfPass={whatIfPass} counting={counting} />}
       {failure !== undefined && <FailureText failure={failure} />}
       <AffectedGroups column={whatIfColumn ?? currentColumn} />
     </div>
@@ -87,20 +88,30 @@ function countUnreadBytes({ result, progress }: Pass): number {
   return progress === undefined ? Infinity : progress.totalBytes - progress.readBytes
 }
 
+const toWorkSample = ({ progress }: Pass): WorkSample => ({ done: progress?.readBytes ?? 0, tookMs: progress?.tookMs ?? 0 })
+
 interface PassProgressProps {
-  readonly pass: Pass
+  readonly currentPass: Pass
+  readonly whatIfPass: Pass
   readonly counting: NonNullable<Forecasts['counting']>
 }
 
 /** Shows the progress of reading a large log. An estimate from its first part appears immediately; an exact count runs on request. */
-function PassProgress({ pass: { result, progress }, counting: { isCounting, start, cancel } }: PassProgressProps) {
+function PassProgress({ currentPass, whatIfPass, counting: { isCounting, start, cancel } }: PassProgressProps) {
+  const currentPace = usePace(toWorkSample(currentPass))
+  const whatIfPace = usePace(toWorkSample(whatIfPass))
+  const pass = pickSlowerPass(currentPass, whatIfPass)
+  const { result, progress } = pass
   const isFinished = result !== undefined
   const isWaitingForEstimate = progress === undefined && !isCounting
   if (isFinished || isWaitingForEstimate) return null
-  const { readBytes, totalBytes, tookMs = 0 } = progress ?? { readBytes: 0, totalBytes: 0 }
+  const { readBytes, totalBytes } = progress ?? { readBytes: 0, totalBytes: 0 }
   const share = readBytes / Math.max(1, totalBytes)
-  const leftMs = readBytes === 0 ? null : (tookMs * (totalBytes - readBytes)) / readBytes
-  const timeLeftText = leftMs === null ? '' : formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
+  const unreadBytes = totalBytes - readBytes
+  // Until the exact count starts, the progress is that of the trial run over the log's first part.
+  const trialLeftMs = readBytes === 0 ? null : extrapolateMs(toWorkSample(pass), unreadBytes)
+  const leftMs = isCounting ? estimateRemainingMs(pass === currentPass ? currentPace : whatIfPace, unreadBytes) : trialLeftMs
+  const timeLeftText = leftMs === null ? '' : formatDuration(leftMs)
   return (
     <div className={styles.counting}>
       <p className="muted" role="status">

@@ -219,3 +219,11 @@ it.each([
   const scans = [10, 0, 10, 10].map((rowCount, index) => ({ index, rowCount, isInUse: index === 0 }))
   expect(findSurplusScans(scans, rowsMax).map(scan => scan.index)).toEqual(dropped)
 })
+
+it('estimates the remaining time from the pace after the first records, and measures it anew in each run', () => {
+  const reportAt = (tookMs: number, done: number) => reportProgress([range(0, done, 200)], { tookMs, scanned: done })
+  expect(progressText(after(reportAt(9_000, 1)))).toBe('199 left')
+  const steady = [reportAt(9_000, 10), reportAt(10_000, 20), reportAt(11_000, 30), reportAt(12_000, 40)]
+  expect(progressText(after(...steady))).toMatch(/^160 left, about 16(\.0+)? s$/)
+  expect(progressText(after(...steady, { kind: 'cancelled' }, { kind: 'resumed' }))).toBe('160 left')
+})

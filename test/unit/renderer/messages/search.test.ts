@@ -176,7 +176,7 @@ describe('the progress of a search', () => {
     now: { ...startedScan.now, offsetsDone: 100, scanned, tookMs: 100 },
   })
   it('says what is left, and that offsets are an upper limit where some had no record', () => {
-    expect(progressText(state({ kind: 'running' }))).toMatch(/^2,000 left, about 2(\.0+)? s$/)
+    expect(progressText(state({ kind: 'running' }))).toBe('2,000 left')
     expect(progressText(state({ kind: 'running' }, 60))).toMatch(/^Up to 2,000 left/)
   })
   it('is done if the connection is lost when nothing is left', () => {
