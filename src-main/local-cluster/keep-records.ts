@@ -22,7 +22,7 @@ export const isKeptByRule = ({ name, value, synonyms }: ConfigValue): boolean =>
   value === unlimitedRetention.value &&
   synonyms.every(it => it.source === 'topic' || it.source === 'default')
 
-async function listExpiringByDefault(client: KafkaClient, topics: readonly string[]): Promise<string[]> {
+export async function listExpiringByDefault(client: KafkaClient, topics: readonly string[]): Promise<string[]> {
   const resources = topics.map(name => ({ type: 'topic', name }) as const)
   const described = await describeConfigs(client, resources, { names: [unlimitedRetention.name, 'cleanup.policy'] })
   return described.flatMap(({ resource: { name }, error, message, configs }) => {

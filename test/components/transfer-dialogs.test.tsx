@@ -1,5 +1,5 @@
 import { screen, waitFor, within } from '@testing-library/react'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { importReading } from '../../src-main/contract/calls/transfer.ts'
 import type { Preview } from '../../src-main/contract/views/records.ts'
 import type { ImportPreview } from '../../src-main/contract/views/transfer.ts'
@@ -76,6 +76,41 @@ it('previews a file with other fields, and imports it with the chosen key', asyn
   await waitFor(() => expect(bridge.inputs('transfer.import')).toMatchObject([{ ...target, reading: { fields } }]))
   bridge.end('transfer.import')
   await screen.findByText(/All records were acknowledged/)
+})
+
+describe('a file of several topics', () => {
+  const counts = ['flights', 'crews', 'gates'].map(topic => ({ topic, records: 2 }))
+  const progress = { path: 'all.jsonl', records: 2, scanned: 2, bytes: 60, recordsTotal: 2, tookMs: 1, done: true }
+  const listTargets = (inputs: readonly { topic: string; sourceTopic?: string | null | undefined }[]) =>
+    inputs.map(it => `${it.sourceTopic} -> ${it.topic}`)
+
+  it('goes into the open topic and the ticked ones, each with its own records', async () => {
+    const topics = { counts, isWhole: true, selected: 'flights' }
+    const { user, bridge } = await renderImport('all.jsonl', { ...buildPreview('flight'), topics })
+    await screen.findByText('The file has records of 3 topics: flights, crews and gates.')
+    bridge.respond({ 'transfer.import': [progress] })
+    await user.click(screen.getByRole('checkbox', { name: 'Import the records of crews into crews (2)' }))
+    const start = await screen.findByRole('button', { name: 'Import 4 records' })
+    await expectAccessible(screen.getByRole('dialog'))
+    await user.click(start)
+    await waitFor(() => expect(listTargets(bridge.inputs('transfer.import'))).toEqual(['flights -> flights', 'crews -> crews']))
+    await screen.findByText('Import into crews')
+  })
+
+  it('is not imported until the user has chosen, if it has no records of the open topic', async () => {
+    const topics = { counts: counts.slice(1), isWhole: true }
+    const { user, bridge } = await renderImport('all.jsonl', { ...buildPreview('flight'), topics })
+    const source = await screen.findByRole('combobox', { name: 'Records for flights' })
+    await user.click(screen.getByRole('button', { name: 'Import' }))
+    expect(bridge.inputs('transfer.import')).toEqual([])
+    const preview = { ...buildPreview('flight'), topics: { ...topics, selected: 'gates' } }
+    bridge.respond({ 'transfer.preview': preview, 'transfer.import': [progress] })
+    await user.click(source)
+    await user.click(screen.getByRole('option', { name: 'Records of gates' }))
+    await user.click(await screen.findByRole('button', { name: 'Import 2 records' }))
+    expect(bridge.inputs('transfer.preview').at(-1)).toMatchObject({ sourceTopic: 'gates' })
+    await waitFor(() => expect(listTargets(bridge.inputs('transfer.import'))).toEqual(['gates -> flights']))
+  })
 })
 
 it('reports an export that fails, and keeps its path for the next attempt', async () => {

@@ -178,3 +178,45 @@ it.each([
   ])
   expect(toHex(imported[0]?.key ?? null)).toBe(topic === 'avro' ? '00000000040231' : '31')
 })
+
+it.each(['raw', 'jsonl', 'csv'] as const)('keeps the topics of a %s export apart, or else warns', async format => {
+  const { bench, connection, topics, path } = await openBench()
+  const [orders, payments, unrelated] = [`${format}.orders`, `${format}.payments`, `${format}.unrelated`]
+  const toSample = (value: string, partition = 0) => ({ partition, key: null, value: Buffer.from(value), headers: [] })
+  await Promise.all([topics.create(orders, 1), topics.create(payments, 3), topics.create(unrelated, 3)])
+  await topics.write(orders, [toSample('o1'), toSample('o2')])
+  // The topic of the orders has no partition 2.
+  await topics.write(payments, [toSample('p1'), toSample('p2'), toSample('p3', 2)])
+  await readLast(
+    bench.stream('topicSet.export', { connection, topics: { kind: 'names', names: [orders, payments] }, format, path }, signal),
+  )
+  const file = { connection, format, path }
+
+  const preview = await bench.call('transfer.preview', { ...file, topic: orders, isInteractive: true })
+  expect(preview).toMatchObject({ problem: null, counts: { records: 2 }, topics: { isWhole: true, selected: orders } })
+  expect(preview.topics?.counts.map(it => `${it.topic} ${it.records}`).toSorted()).toEqual([`${orders} 2`, `${payments} 3`])
+  await readLast(bench.stream('transfer.import', { ...file, topic: orders, sourceTopic: orders }, signal))
+  expect((await topics.read(orders)).map(it => Buffer.from(it.value ?? []).toString())).toEqual(['o1', 'o2', 'o1', 'o2'])
+  const undecided = await bench.call('transfer.preview', { ...file, topic: unrelated, isInteractive: true })
+  expect(undecided.topics).toEqual({ counts: preview.topics?.counts, isWhole: true })
+
+  // Offsets that start again in the next topic are not out of order, so this is the only warning.
+  const warnings = [expect.stringContaining('records of several topics')]
+  const released = await bench.call('transfer.preview', { ...file, topic: unrelated })
+  expect(released).toMatchObject({ warnings, counts: { records: 5 } })
+  expect(released).not.toHaveProperty('topics')
+  const result = await readLast(bench.stream('transfer.import', { ...file, topic: unrelated }, signal))
+  expect(result).toMatchObject({ records: 5, notes: warnings })
+})
+
+it('does not take the first topic of a large file for its only one', async () => {
+  const { bench, connection, topics, path } = await openBench()
+  await topics.create('late', 1)
+  const early = `${JSON.stringify({ topic: 'early', value: 'x'.repeat(500_000) })}\n`
+  writeFileSync(path, `${early.repeat(72)}{"topic":"late","value":"v"}\n`)
+  const request = { connection, topic: 'late', format: 'jsonl', path, isInteractive: true } as const
+  const preview = await bench.call('transfer.preview', request)
+  expect(preview.topics).toEqual({ counts: [{ topic: 'early', records: expect.any(Number) }], isWhole: false })
+  const whole = await bench.call('transfer.preview', { ...request, readsAll: true })
+  expect(whole).toMatchObject({ topics: { isWhole: true, selected: 'late' }, counts: { records: 1 } })
+})

@@ -155,6 +155,8 @@ const importedFile = onTopic.extend({
    * export has included them, and otherwise from the existing records of the target topic. Default: false.
    */
   encode: z.boolean().optional(),
+  /** For a file that names its records' topics: takes only the records of this one. Null takes all, without the usual warning. */
+  sourceTopic: internalField(z.string().max(1_000).nullable()),
 })
 
 const previewImport = importedFile.extend({
@@ -162,6 +164,8 @@ const previewImport = importedFile.extend({
   readsAll: internalField(z.boolean()),
   /** Reports `lacksFormat` if the topic has no format in which text can be encoded. */
   requiresFormat: internalField(z.boolean()),
+  /** For the dialog: reports `topics`, takes only the target's own records by default, and announces a change of the retention. */
+  isInteractive: internalField(z.boolean()),
 })
 
 const importRecords = importedFile.extend({

@@ -73,6 +73,22 @@ export interface ImportPreview {
   /** The first records as they would be written. */
   readonly rows: readonly ImportRow[]
   readonly counts: ImportCounts
+  /** Only set for a request with `isInteractive`, if the file has records of several topics, or may have. */
+  readonly topics?: SourceTopicChoice
+}
+
+export interface SourceTopicChoice {
+  readonly counts: readonly SourceTopicCount[]
+  /** False if the file may have more topics and records, usually because only its start was read. */
+  readonly isWhole: boolean
+  /** The `sourceTopic` to import with, and to which the rest of the preview applies. Missing until the user has chosen one. */
+  readonly selected?: string | null
+}
+
+export interface SourceTopicCount {
+  /** Empty for the records that name no topic. */
+  readonly topic: string
+  readonly records: number
 }
 
 export interface ImportCounts {

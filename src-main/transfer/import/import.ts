@@ -33,7 +33,7 @@ export interface ImportJob {
  */
 export async function importRecords(job: ImportJob): Promise<void> {
   const { request, path, timeZone = 'UTC', emit } = job
-  const file = await openCheckedFile({ ...request, path, timeZone }, job.check)
+  const file = await openCheckedFile({ ...request, path, timeZone, signal: job.signal }, job.check)
   const rules = await readPartitionerRules(job)
   const reportProgress = createProgressReporter(path, emit)
   const checkedFile = await checkFile(job, file, rules, reportProgress)
@@ -79,7 +79,7 @@ async function readPartitionerRules({ client, request, check, signal }: ImportJo
 interface CheckedFile {
   /** For each partition, how many records an earlier, failed attempt has already written. Empty for a first attempt. */
   readonly earlier: ImportPosition['partitions']
-  /** The number of records in the file. */
+  /** The number of records to import. */
   readonly total: number
 }
 
@@ -151,6 +151,8 @@ async function produceFile(
     // Warns if an exported file is not in the order of its original offsets. The preview may have missed that in a large file.
     const offsetOrderWarning = file.offsetOrder?.warning
     const warnings = [offsetOrderWarning ?? [], keyVerdict.warnings.map(it => it.text), file.caveats().warnings].flat()
+    if (file.sourceTopics !== undefined)
+      warnings.push(...file.sourceTopics.warnOfMixing(topic), ...file.sourceTopics.describeSkipped())
     if (retentionNote !== undefined) warnings.push(retentionNote)
     const notes = warnings.length === 0 ? {} : { notes: warnings }
     const wholeFile = { bytes: file.file.sizeBytes, scanned: total }

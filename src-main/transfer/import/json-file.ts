@@ -11,9 +11,17 @@ import type { TimesOfFile } from '../imported-record.ts'
 import { DecodedExportCheck } from './decoded-export.ts'
 import { type JsonMemberTexts, parseExportedRecord, parseWholeValue, readMemberText, splitObject } from './json-record.ts'
 import { readJsonValues } from './json-values.ts'
-import { findFields, dropUnusedFields, type FoundFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
+import {
+  findFields,
+  findTopicField,
+  dropUnusedFields,
+  type FoundFields,
+  type KeepOptions,
+  type ImportedFields,
+} from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
 import type { RecordFile } from './record-file.ts'
+import { type SourceTopicOptions, SourceTopics } from './source-topics.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
 
 /** How many values are sampled to detect the fields. */
@@ -23,7 +31,7 @@ const sampleMax = 100
 export async function openJsonRecords(
   file: TextFile,
   options: ImportParseOptions,
-  keep: KeepOptions & { readonly encode?: boolean | undefined },
+  keep: KeepOptions & SourceTopicOptions & { readonly encode?: boolean | undefined },
 ): Promise<RecordFile> {
   const sample = await sampleFirstValues(file)
   const names = [...new Set(sample.flatMap(it => it.names))]
@@ -38,21 +46,28 @@ export async function openJsonRecords(
   const fields = dropUnusedFields(detected.fields, keep)
   // The user gets a warning if exported records are not in the order of their original offsets.
   const offsetOrder = new OffsetOrderCheck()
-  const checkOffsetOrder = (members: JsonMemberTexts, line: number) => {
+  const checkOffsetOrder = (members: JsonMemberTexts, topic: string, line: number) => {
     // The check needs the original partition even if the import does not keep it, so this does not use `fields`.
     const partition = readMemberText(members, detected.fields.partition ?? '')
-    offsetOrder.observe(partition, readMemberText(members, 'offset'), line)
+    offsetOrder.observe(topic, partition, readMemberText(members, 'offset'), line)
   }
   const decodedExport = new DecodedExportCheck(keep)
+  const topicField = findTopicField(names, detected.fields)
+  const sourceTopics = topicField === undefined ? undefined : new SourceTopics(keep)
+  /** Returns undefined for a record of a topic that is not selected. */
   const toRecord = ({ text, number: line }: TextLine) => {
     try {
       if (fields.value === 'whole') return parseWholeValue(text, fields, timeOptions)
       const members = splitObject(text)
+      const topic = readMemberText(members, topicField ?? null)
+      sourceTopics?.observe(topic)
+      if (sourceTopics?.isSelected(topic) === false) return undefined
       if (isConfidentGuess) rejectUnknownFields(members.keys())
-      checkOffsetOrder(members, line)
+      checkOffsetOrder(members, topic, line)
       decodedExport.observe(members, line)
       return parseExportedRecord(members, fields, timeOptions)
     } catch (error) {
+      keep.signal?.throwIfAborted()
       const { message } = error as Error
       throw badInput(`line ${line}: ${error instanceof SyntaxError ? `not JSON: ${message}` : message}`)
     }
@@ -62,9 +77,14 @@ export async function openJsonRecords(
     reading: { ...options, fields: detected.fields },
     names,
     offsetOrder,
+    ...(sourceTopics && { sourceTopics }),
     async *records() {
       offsetOrder.restart()
-      for await (const value of readJsonValues(file)) yield { record: toRecord(value), line: value.number, bytes: value.bytes }
+      sourceTopics?.restart()
+      for await (const value of readJsonValues(file)) {
+        const record = toRecord(value)
+        if (record !== undefined) yield { record, line: value.number, bytes: value.bytes }
+      }
     },
     unclear: () => detected.ambiguity,
     caveats: () => decodedExport.describe(),

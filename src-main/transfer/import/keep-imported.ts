@@ -4,7 +4,7 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isReadOnlyError } from '../../../broker-core/client/write-guard.ts'
 import { reasonOf } from '../../base/failures.ts'
-import { keepRecords } from '../../local-cluster/keep-records.ts'
+import { keepRecords, listExpiringByDefault } from '../../local-cluster/keep-records.ts'
 import { tryReadJson } from '../../settings/json-file.ts'
 import { runningFile, runningFileOf } from '../../settings/running-file.ts'
 
@@ -16,6 +16,21 @@ export async function keepImportedRecords(client: KafkaClient, topic: string): P
   } catch (error) {
     if (!(error instanceof KafkaClientError) || isReadOnlyError(error)) throw error
     return `The imported records may expire after seven days, because retention.ms=-1 could not be set: ${reasonOf(error)}`
+  }
+}
+
+/** Says beforehand what `keepImportedRecords` will change. */
+export async function announceRetentionChange(client: KafkaClient, topic: string): Promise<string[]> {
+  if (!(await isPersistentLocalCluster(client))) return []
+  try {
+    const expiring = await listExpiringByDefault(client, [topic])
+    return expiring.map(
+      name => `The import will set retention.ms=-1 on ${name}, so that its records do not expire after seven days.`,
+    )
+  } catch (error) {
+    // If the import cannot read the configs either, it says so.
+    if (error instanceof KafkaClientError) return []
+    throw error
   }
 }
 

@@ -78,6 +78,13 @@ export function findFields(fieldNames: readonly string[]): FoundFields | undefin
   }
 }
 
+/** Finds the field that names a record's topic. In a file of bare values, or as a part of the record, such a field is just data. */
+export function findTopicField(fieldNames: readonly string[], { value, ...otherParts }: ImportedFields): string | undefined {
+  if (value === 'whole') return undefined
+  const partNames = [...Object.values(otherParts), value === 'none' ? null : value.field]
+  return fieldNames.find(name => normalizeName(name) === 'topic' && !partNames.includes(name))
+}
+
 interface HeaderFields {
   readonly name: string | undefined
   readonly value: string | undefined

@@ -1,4 +1,5 @@
 // Opens a file for an import or its preview, and chooses the parser for its format: plain lines, CSV or JSON.
+import { badInput } from '../../base/failures.ts'
 import { openTextFile, type TextFile, textLines } from '../../base/files/text-file.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -7,12 +8,13 @@ import type { WriteCheck } from '../../records/produce/write-check/write-check.t
 import { utf8 } from '../imported-record.ts'
 import { openJsonRecords } from './json-file.ts'
 import { type RecordFile, validateRecords } from './record-file.ts'
+import type { SourceTopicOptions } from './source-topics.ts'
 import { type FindTargetTypes, openTableRecords } from './table-file.ts'
 
 type ImportRequest = Pick<ParsedOf<'transfer.import'>, 'format' | 'reading' | 'keepPartition' | 'keepTimestamp' | 'encode'>
 
 /** `reading` has the parse options that the user has chosen. Those that are null are detected from the file. */
-export interface RecordFileRequest extends ImportRequest {
+export interface RecordFileRequest extends ImportRequest, SourceTopicOptions {
   readonly path: string
   /** Applies to times without a time zone, unless `reading` names another. */
   readonly timeZone: string
@@ -51,6 +53,8 @@ export async function openRecordFile(request: RecordFileRequest, findTargetTypes
  */
 export async function openCheckedFile(request: RecordFileRequest, check: WriteCheck): Promise<RecordFile> {
   const file = await openRecordFile(request, names => check.findValueTypes(names))
+  if (typeof request.sourceTopic === 'string' && file.sourceTopics === undefined)
+    throw badInput(`${request.path} does not name the topics of its records`, 'Choose the file again to see what it contains.')
   const shouldEncode = request.encode === true
   if (shouldEncode && request.format === 'csv') await learnColumnTypes(file, request.detectBytesMax)
   return withWriteCheck(file, check, shouldEncode)

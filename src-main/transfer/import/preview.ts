@@ -8,12 +8,14 @@ import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
-import type { ImportCounts, ImportPreview, ImportRow } from '../../contract/views/transfer.ts'
+import type { ImportCounts, ImportPreview, ImportRow, SourceTopicChoice } from '../../contract/views/transfer.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { type ReadRecord, type RecordFile, validateRecords } from './record-file.ts'
 import type { KeyVerdict } from '../../records/produce/write-check/topic-keys.ts'
 import { UnchangedIdCheck } from '../copy/unchanged-id-check.ts'
 import { warnOfFilePartitioning } from './file-partitioning.ts'
+import { announceRetentionChange } from './keep-imported.ts'
+import { isBase64Name } from './known-fields.ts'
 import { openCheckedFile, openRecordFile } from './open-record-file.ts'
 import { checkedRecordsMax, summarizeWarnings, toBytes, type WriteCheck } from '../../records/produce/write-check/write-check.ts'
 
@@ -36,9 +38,40 @@ export interface PreviewJob {
 
 /** Shows what an import would write, without writing it. Throws NOT_FOUND or BAD_INPUT for a file that cannot be read at all. */
 export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
+  const { client, request, signal } = job
+  if (request.isInteractive !== true) return await previewRecords(job)
+  const topics = await findSourceTopics(job)
+  const preview = await previewRecords({ ...job, request: { ...request, sourceTopic: topics?.selected } })
+  signal.throwIfAborted()
+  const notes = [...(preview.notes ?? []), ...(await announceRetentionChange(client, request.topic))]
+  return { ...preview, notes, ...(topics && { topics }) }
+}
+
+const chooseBytesMax = ({ readsAll }: PreviewJob['request']): number =>
+  readsAll === true ? Number.POSITIVE_INFINITY : detectBytesMax
+
+/**
+ * Returns undefined if the file names no topics, or certainly only one. This is a pass of its own, because the checks against the target
+ * would stop at the first record that only fits another topic.
+ */
+async function findSourceTopics({ request, path, timeZone, signal }: PreviewJob): Promise<SourceTopicChoice | undefined> {
+  const bytesMax = chooseBytesMax(request)
+  const unchecked = { keepPartition: false, keepTimestamp: false, sourceTopic: null }
+  const file = await openRecordFile({ ...request, ...unchecked, path, timeZone, detectBytesMax: bytesMax })
+  if (file.sourceTopics === undefined) return undefined
+  const onProgress = () => signal.throwIfAborted()
+  const validation = await validateRecords(file, { keepPartition: false, partitionCount: 0, bytesMax, onProgress })
+  const counts = file.sourceTopics.list()
+  const isWhole = validation.counts.isWhole && validation.problem === null && !file.sourceTopics.hasUnlisted
+  if (counts.length === 0 || (isWhole && counts.length === 1)) return undefined
+  if (request.sourceTopic !== undefined) return { counts, isWhole, selected: request.sourceTopic }
+  return { counts, isWhole, ...(counts.some(it => it.topic === request.topic) && { selected: request.topic }) }
+}
+
+async function previewRecords(job: PreviewJob): Promise<ImportPreview> {
   const { client, request, path, timeZone, decoding, check, signal } = job
-  const bytesMax = request.readsAll === true ? Number.POSITIVE_INFINITY : detectBytesMax
-  const file = await openCheckedFile({ ...request, path, timeZone, detectBytesMax: bytesMax }, check)
+  const bytesMax = chooseBytesMax(request)
+  const file = await openCheckedFile({ ...request, path, timeZone, signal, detectBytesMax: bytesMax }, check)
   const { partitions } = await client.topic(request.topic, { signal })
   const options = { keepPartition: request.keepPartition, partitionCount: partitions.length, bytesMax }
   // `problem` is the error of the first line that cannot be imported, if there is one.
@@ -68,6 +101,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
     ...(request.requiresFormat === true && (await lacksFormat(check)) && { lacksFormat: true }),
     ...(partitioning && { partitioning }),
     warnings: [
+      ...(file.sourceTopics?.warnOfMixing(request.topic) ?? []),
       ...formatCheck.warnings,
       ...(await warnOfForeignIds(job, firstRecords)),
       ...keyWarnings.map(it => it.text),
@@ -105,8 +139,8 @@ async function lacksFormat(check: WriteCheck): Promise<boolean> {
 /** Warns if the schema ids in the file belong to unrelated topics. Importing exact bytes is legitimate, so this is no error. */
 async function warnOfForeignIds({ registry, request, path, signal }: PreviewJob, firstRecords: readonly ReadRecord[]) {
   if (registry === null) return []
-  // Only the name of an exported file says which topic its records come from, as in `orders-2026-11-20-1403.raw.jsonl`.
-  const check = new UnchangedIdCheck({ registry, topic: basename(path), signal }, request.topic)
+  // For an export of one topic, only the file's name says which topic its records come from, as in `orders-2026-11-20-1403.raw.jsonl`.
+  const check = new UnchangedIdCheck({ registry, topic: request.sourceTopic ?? basename(path), signal }, request.topic)
   const problem = await check.describeMisreading(firstRecords.map(it => toBytes(it.record)))
   return problem === undefined
     ? check.notes()
@@ -124,9 +158,11 @@ const describeProblem = ({ message, failure: { hint } }: FailureError): string =
   hint === undefined ? `${message}.` : `${message}. ${hint}`
 
 /** Warns if the records in the file are not in the order of their original offsets. */
-function warnOfOrder({ offsetOrder }: RecordFile): string[] {
+function warnOfOrder({ offsetOrder, reading: { fields } }: RecordFile): string[] {
   const warning = offsetOrder?.warning
-  return warning === undefined ? [] : [`${warning}. To keep the original order, export “For importing”.`]
+  if (warning === undefined) return []
+  const isRawExport = typeof fields?.value === 'object' && isBase64Name(fields.value.field)
+  return [isRawExport ? `${warning}.` : `${warning}. To keep the original order, export “For importing”.`]
 }
 
 export async function checkImportedKeys(

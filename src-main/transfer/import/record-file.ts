@@ -5,6 +5,7 @@ import { FailureError } from '../../contract/failure.ts'
 import type { ImportPreview, ImportParseOptions, ImportCounts } from '../../contract/views/transfer.ts'
 import type { ImportedRecord } from '../imported-record.ts'
 import type { OffsetOrderCheck } from './offset-order.ts'
+import type { SourceTopics } from './source-topics.ts'
 
 export interface ReadRecord {
   readonly record: ImportedRecord
@@ -37,6 +38,8 @@ export interface RecordFile {
   enforceSchemaTypes?(): void
   /** Checks whether the records are in the order of their original offsets. Missing for a format that has no offsets. */
   readonly offsetOrder?: OffsetOrderCheck
+  /** The topics of the records read so far, including those that `records` has skipped. Missing if the file names no topics. */
+  readonly sourceTopics?: SourceTopics
 }
 
 /** How the records differ (`warnings`), or may differ (`notes`), from what the file's author had. */

@@ -4,9 +4,11 @@ import type { TextFile } from '../../base/files/text-file.ts'
 import { CsvParser, type CsvRow } from '../../shared/csv/csv-parser.ts'
 import { isTotalName, type TableLayout } from '../../shared/csv/table.ts'
 import type { ImportedRecord } from '../imported-record.ts'
+import { readCellText } from './csv-cells.ts'
 import { createRowConverter, type CsvTable } from './csv-record.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
 import type { ReadRecord } from './record-file.ts'
+import type { SourceTopics } from './source-topics.ts'
 
 interface RowReaderOptions {
   readonly hasHeader: boolean
@@ -15,6 +17,8 @@ interface RowReaderOptions {
   /** The indexes of the columns with a record's original position, if the file has them. */
   readonly partitionColumn: number | undefined
   readonly offsetColumn: number | undefined
+  readonly topicColumn: number | undefined
+  readonly sourceTopics: SourceTopics | undefined
 }
 
 /** An invalid row is not rejected at once, because it may turn out to be the row of totals. */
@@ -22,7 +26,9 @@ interface ConvertedRow {
   readonly row: CsvRow
   /** How many bytes of the file have been read. */
   readonly bytes: number
-  readonly result: { readonly record: ImportedRecord } | { readonly problem: string }
+  readonly topic: string
+  /** Null if the row's topic is not selected. */
+  readonly result: { readonly record: ImportedRecord } | { readonly problem: string } | null
 }
 
 /** Its public fields say what it has found in the rows that it has read so far. */
@@ -48,27 +54,36 @@ export class RowReader {
     const { layout } = this.#table
     const { head: firstRow } = layout
     if (firstRow === null) return
+    const { topicColumn, sourceTopics } = this.#options
     this.offsetOrder.restart()
+    sourceTopics?.restart()
     const toRecord = createRowConverter(this.#table)
     const firstRecordLine = this.#options.hasHeader ? firstRow.number + 1 : firstRow.number
     // Each row is held back until the next one is read, because only the last row can have totals.
     let heldRow: ConvertedRow | undefined
     for await (const { row, source, bytes } of readRows(this.#file, layout)) {
       if (row.number < firstRecordLine) continue
-      if (heldRow !== undefined) yield this.#accept(heldRow)
-      heldRow = { row, bytes, result: tryConvert(() => toRecord(row, source)) }
+      const accepted = heldRow && this.#accept(heldRow)
+      if (accepted !== undefined) yield accepted
+      // No topic name has an apostrophe, so it can only be an escape.
+      const topic = topicColumn === undefined ? '' : readCellText(row.cells[topicColumn]?.text ?? '', false)
+      const isSkipped = sourceTopics?.isSelected(topic) === false
+      heldRow = { row, bytes, topic, result: isSkipped ? null : tryConvert(() => toRecord(row, source)) }
     }
     if (heldRow === undefined) return
     if (looksLikeTotals(heldRow.row)) this.totalRowLine = heldRow.row.number
-    if (this.totalRowLine === null || this.#options.importsTotalRow) yield this.#accept(heldRow)
+    const last = this.totalRowLine === null || this.#options.importsTotalRow ? this.#accept(heldRow) : undefined
+    if (last !== undefined) yield last
   }
 
-  /** Returns the record of a row and updates the public fields, or throws if the row is invalid. */
-  #accept({ row, bytes, result }: ConvertedRow): ReadRecord {
+  /** Returns the record of a row, unless that is skipped, and updates the public fields, or throws if the row is invalid. */
+  #accept({ row, bytes, topic, result }: ConvertedRow): ReadRecord | undefined {
+    this.#options.sourceTopics?.observe(topic)
+    if (result === null) return undefined
     if ('problem' in result) throw badInput(`line ${row.number}: ${result.problem}`)
     const { partitionColumn, offsetColumn } = this.#options
     if (partitionColumn !== undefined && offsetColumn !== undefined)
-      this.offsetOrder.observe(row.cells[partitionColumn]?.text ?? '', row.cells[offsetColumn]?.text ?? '', row.number)
+      this.offsetOrder.observe(topic, row.cells[partitionColumn]?.text ?? '', row.cells[offsetColumn]?.text ?? '', row.number)
     this.hasRecords = true
     this.hasValues ||= result.record.value !== null
     return { record: result.record, line: row.number, bytes }

@@ -10,9 +10,10 @@ import { ColumnTypes } from './column-types.ts'
 import { decodedExportNote, exactExportHint } from './decoded-export.ts'
 import { columnNames, type CsvTable, SpreadsheetTraces } from './csv-record.ts'
 import { detectDateOrder, detectFields, startsWithHeader } from './detect-table.ts'
-import { countKnownNames, dropUnusedFields, isOwnCsvExport, type KeepOptions } from './known-fields.ts'
+import { countKnownNames, dropUnusedFields, findTopicField, isOwnCsvExport, type KeepOptions } from './known-fields.ts'
 import type { RecordFile } from './record-file.ts'
 import { RowReader } from './row-reader.ts'
+import { type SourceTopicOptions, SourceTopics } from './source-topics.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
 
 export type FindTargetTypes = (names: readonly string[]) => Promise<TopLevelTypes | undefined>
@@ -21,7 +22,7 @@ export type FindTargetTypes = (names: readonly string[]) => Promise<TopLevelType
 export async function openTableRecords(
   file: TextFile,
   options: ImportParseOptions,
-  keep: KeepOptions,
+  keep: KeepOptions & SourceTopicOptions,
   findTargetTypes?: FindTargetTypes,
 ): Promise<RecordFile> {
   const firstChunk = await readFirstChunk(file)
@@ -48,11 +49,15 @@ export async function openTableRecords(
     types: new ColumnTypes({ names, partNames: Object.values(otherParts), separator: layout.separator, keepApostrophes, target }),
     traces: new SpreadsheetTraces(),
   }
+  const topicField = findTopicField(names, detected.fields)
+  const sourceTopics = topicField === undefined ? undefined : new SourceTopics(keep)
   const rows = new RowReader(file, table, {
     hasHeader: hasNames,
     importsTotalRow: options.totalRow === 'record',
     partitionColumn: findColumn(names, name => name === (detected.fields.partition ?? '')),
     offsetColumn: findColumn(names, isOffsetName),
+    topicColumn: findColumn(names, name => name === topicField),
+    sourceTopics,
   })
   return {
     file,
@@ -68,6 +73,7 @@ export async function openTableRecords(
     },
     names,
     offsetOrder: rows.offsetOrder,
+    ...(sourceTopics && { sourceTopics }),
     records: () => rows.readRecords(),
     enforceSchemaTypes: () => table.types.enforceSchema(),
     // Reading the records updates `rows` and `table` with what it notices. So these are complete only after all records were read.

@@ -162,6 +162,19 @@ describe('an import that fails halfway', () => {
     }
   })
 
+  it('resumes with the records of one topic of the file', async () => {
+    const { client, partitions } = await clusterWith({ atBatch: 2, isWritten: true })
+    const path = fileWith(wanted.slice(0, 900).map((value, n) => JSON.stringify({ topic: n % 3 === 0 ? 'other' : 't', value })))
+    const reports: TransferProgress[] = []
+    const emit = (progress: TransferProgress) => void reports.push(progress)
+    const job = { check: await openEmptyCheck(client), client, path, signal: new AbortController().signal, emit }
+    const request = { ...order, path, sourceTopic: 't' }
+    await expect(importRecords({ ...job, request })).rejects.toThrow('is the first that may be missing')
+    await importRecords({ ...job, request: { ...request, continueFrom: reports.at(-1)?.position as ImportPosition } })
+    expect(partitions.flatMap(it => it.values).toSorted()).toEqual(wanted.filter((_, n) => n < 900 && n % 3 !== 0).toSorted())
+    expect(reports.at(-1)?.notes).toEqual(['This topic did not receive the file’s 300 other records (“other”).'])
+  })
+
   it('does not resume in a different cluster, or if the start of the file has changed', async () => {
     const { client, partitions } = await clusterWith({ atBatch: 9, isWritten: false })
     const path = fileWith(lines)

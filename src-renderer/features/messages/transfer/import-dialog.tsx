@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react'
+import { type ReactNode, useCallback, useEffect, useState } from 'react'
 import type { ImportParseOptions, ImportPreview } from '../../../../src-main/contract/views/transfer.ts'
 import { useCall, type CallState } from '../../../bridge/use-call.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -10,22 +10,30 @@ import { FailureText, Skeleton } from '../../../widgets/display/states.tsx'
 import { useDebounced } from '../../../widgets/use-debounced.ts'
 import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
 import { FileChoice } from '../../../common/files/file-choice.tsx'
-import { FolderHint } from './file-export.tsx'
 import { importFormats, type ImportFormat } from './file-names.ts'
 import { EncodingSelect, ImportChoices } from './import-choices.tsx'
 import { ImportPreviewView } from './import-preview.tsx'
-import { TransferActions, TransferState } from './transfer-progress.tsx'
-import { continueTransfer, startTransfer, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
+import { ImportRunActions, ImportRunStates } from './import-runs.tsx'
+import { ImportTopics } from './import-topics.tsx'
+import { formatListTitle } from '../reading/read-context.ts'
+import { startTransfer, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
 import {
   buildImportRequest,
+  buildStartRequest,
   chooseImportFormat,
   emptyImportForm,
   importDisabledReason,
   type ImportForm,
+  type ImportTarget,
+  listImportTargets,
+  loadingPreview,
+  type ShownPreview,
   withImportFile,
+  withoutImportedTopics,
+  writesToOpenTopic,
 } from './import-form.ts'
 
 const importTexts = texts.import
@@ -52,70 +60,91 @@ const debounceMs = 300
 export function ImportDialog({ connection, topic, file, encodes = false, onClose }: ImportDialogProps) {
   const timeZone = useTimeZone()
   const [form, setForm] = useState<ImportForm>(emptyImportForm)
-  const [runId, setRunId] = useState<number | null>(() =>
-    file === undefined ? (unfinishedTransfer('import', connection, topic)?.id ?? null) : null,
-  )
+  const [runIds, setRunIds] = useState<readonly number[]>(() => {
+    const unfinished = file === undefined ? unfinishedTransfer('import', connection, topic) : undefined
+    return unfinished === undefined ? [] : [unfinished.id]
+  })
   // The dropped file is uploaded once, and not again when the form returns after a failed import.
   const [pendingFile, setPendingFile] = useState(file)
   if (pendingFile !== undefined && form.path !== '') setPendingFile(undefined)
-  // The running or finished import. It is undefined while the form is shown.
-  const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
-  const request = run === undefined ? buildImportRequest({ connection, topic }, form, timeZone) : null
+  const allRuns = useTransferRuns(state => state.runs)
+  // The running or finished imports, one for each target topic.
+  const runs = runIds.flatMap(id => allRuns.find(run => run.id === id) ?? [])
+  const showsForm = runs.length === 0
+  const request = showsForm ? buildImportRequest({ connection, topic }, form, timeZone) : null
   const debouncedRequest = useDebounced(request, debounceMs)
   const preview = useCall('transfer.preview', debouncedRequest)
   // `debouncedRequest` is null for a moment after each change to the form. There is no preview for that change yet.
-  const currentPreview = debouncedRequest === null ? { data: undefined, failure: undefined } : preview
+  const currentPreview = debouncedRequest === null ? loadingPreview : preview
+  const [otherPreviews, setOtherPreviews] = useState<ReadonlyMap<string, ShownPreview | undefined>>(new Map())
+  const setOtherPreview = useCallback(
+    (otherTopic: string, shown: ShownPreview | undefined) => setOtherPreviews(current => new Map(current).set(otherTopic, shown)),
+    [],
+  )
+  const targets = listImportTargets(form, { topic, ...currentPreview }, otherPreviews)
+  const encodeAs = targets.find(target => target.data?.encodeAs !== undefined)?.data?.encodeAs
   const [isEncodingDue, setEncodingDue] = useState(encodes)
-  const canEncode = preview.data?.encodeAs !== undefined
+  const canEncode = encodeAs !== undefined
   // The checkbox learns the format's name from this preview, so it must be rendered first.
   useEffect(() => {
     if (!isEncodingDue || !canEncode) return
     setEncodingDue(false)
     setForm(current => ({ ...current, encode: true }))
   }, [isEncodingDue, canEncode])
-  const disabledReason = importDisabledReason(form, currentPreview)
+  const disabledReason = importDisabledReason(form, topic, targets)
   const start = () => {
-    const canStart = run === undefined && disabledReason === undefined
-    if (!canStart || request === null || preview.data === undefined) return
-    const partitioner = preview.data.partitioning?.partitioner ?? 'auto'
-    // Parse the file exactly as the preview did. Its `reading` has the user's parse options, completed by the detected ones.
-    setRunId(startTransfer({ kind: 'import', ...request, partitioner, reading: preview.data.reading }))
+    if (request === null || disabledReason !== undefined) return
+    const requests = targets.flatMap(target => (target.data ? [buildStartRequest(request, target.topic, target.data)] : []))
+    setRunIds(requests.map(it => startTransfer({ kind: 'import', ...it })))
   }
+  const returnToForm = () => {
+    const imported = runs.filter(run => run.phase === 'done').map(run => formatListTitle(run.request))
+    setForm(withoutImportedTopics(form, topic, imported))
+    setRunIds([])
+  }
+  const topics = preview.data?.topics
   return (
     <Dialog
       title={importTexts.title(topic)}
       isOpen
       onClose={onClose}
-      widthPx={run === undefined ? formWidthPx : progressWidthPx}
+      widthPx={showsForm ? formWidthPx : progressWidthPx}
       onSubmit={start}
       actions={
-        run === undefined ? (
+        showsForm ? (
           <Button key="import" tone="primary" submits disabledReason={disabledReason}>
-            {importLabel(preview.data)}
+            {importLabel(targets)}
           </Button>
         ) : (
-          <TransferActions
-            run={run}
-            onAgain={() => setRunId(null)}
-            onContinue={() => setRunId(continueTransfer(run))}
-            onClose={onClose}
-          />
+          <ImportRunActions runs={runs} onRunIds={setRunIds} onAgain={returnToForm} onClose={onClose} />
         )
       }
     >
-      {run === undefined ? (
-        <ImportFields file={pendingFile} form={form} onForm={setForm} preview={preview} hasFile={request !== null} />
+      {showsForm ? (
+        <ImportFields
+          file={pendingFile}
+          form={form}
+          onForm={setForm}
+          preview={preview}
+          hasFile={request !== null}
+          encodeAs={encodeAs}
+        >
+          {request !== null && topics !== undefined && (
+            <ImportTopics request={request} topics={topics} form={form} onForm={setForm} onOtherPreview={setOtherPreview} />
+          )}
+        </ImportFields>
       ) : (
-        <TransferState run={run} />
+        <ImportRunStates runs={runs} topic={topic} />
       )}
     </Dialog>
   )
 }
 
-/** The button names the number of records if the preview has read the whole file without a problem. */
-function importLabel(preview: ImportPreview | undefined): string {
-  const isCountKnown = preview !== undefined && preview.problem === null && preview.counts.isWhole
-  return isCountKnown ? importTexts.startCount(preview.counts.records) : importTexts.start
+/** The button names the number of records if each preview has read the whole file without a problem. */
+function importLabel(targets: readonly ImportTarget[]): string {
+  const isCountKnown = targets.length > 0 && targets.every(({ data }) => data?.problem === null && data.counts.isWhole)
+  const records = targets.reduce((sum, { data }) => sum + (data?.counts.records ?? 0), 0)
+  return isCountKnown ? importTexts.startCount(records) : importTexts.start
 }
 
 interface ImportFieldsProps {
@@ -124,9 +153,12 @@ interface ImportFieldsProps {
   readonly onForm: (form: ImportForm) => void
   readonly preview: CallState<ImportPreview>
   readonly hasFile: boolean
+  readonly encodeAs: string | undefined
+  /** The choice of topics, if the file has several. */
+  readonly children: ReactNode
 }
 
-function ImportFields({ file, form, onForm, preview, hasFile }: ImportFieldsProps) {
+function ImportFields({ file, form, onForm, preview, hasFile, encodeAs, children }: ImportFieldsProps) {
   const format = chooseImportFormat(form)
   const overrideParsing = (parseOverrides: Partial<ImportParseOptions>) =>
     onForm({ ...form, parseOverrides: { ...form.parseOverrides, ...parseOverrides } })
@@ -146,6 +178,7 @@ function ImportFields({ file, form, onForm, preview, hasFile }: ImportFieldsProp
           />
         </div>
       </div>
+      {children}
       {hasFile && <ParsedFile preview={preview} format={format} form={form} onChange={overrideParsing} />}
       <div className={styles.choiceRow}>
         <Checkbox
@@ -158,7 +191,7 @@ function ImportFields({ file, form, onForm, preview, hasFile }: ImportFieldsProp
           checked={form.keepTimestamp}
           onChange={keepTimestamp => onForm({ ...form, keepTimestamp })}
         />
-        <EncodeChoice encodeAs={preview.data?.encodeAs} checked={form.encode} onChange={encode => onForm({ ...form, encode })} />
+        <EncodeChoice encodeAs={encodeAs} checked={form.encode} onChange={encode => onForm({ ...form, encode })} />
       </div>
     </>
   )
@@ -177,7 +210,7 @@ function ParsedFile({ preview: { data, failure }, format, form, onChange }: Pars
     return (
       <>
         <ImportChoices format={format} preview={data} onChange={onChange} />
-        <ImportPreviewView preview={data} />
+        {writesToOpenTopic(form, data) && <ImportPreviewView preview={data} />}
       </>
     )
   if (failure === undefined) return <Skeleton lines={5} />
@@ -204,7 +237,7 @@ function PathField({ path, onChange }: { readonly path: string; readonly onChang
       mono
       suggestions={[...new Set(exportedPaths)]}
       autoFocus
-      hint={<FolderHint />}
+      hint={importTexts.pathHint}
     />
   )
 }

@@ -4,6 +4,7 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { texts } from '../texts.ts'
+import { describeEmptySelection } from './import-form.ts'
 import { texts as transferTexts } from './texts.ts'
 import styles from './transfer.module.css'
 
@@ -11,15 +12,24 @@ const words = transferTexts.import
 
 /** Previews an import: the number of records, warnings, and the first records. */
 export function ImportPreviewView({ preview }: { readonly preview: ImportPreview }) {
-  const { counts, problem, unclear: ambiguity, warnings, rows } = preview
   return (
     <section className={styles.preview} aria-label={words.preview}>
+      <ImportSummary preview={preview} />
+      {preview.rows.length > 0 && <RowTable rows={preview.rows} />}
+    </section>
+  )
+}
+
+export function ImportSummary({ preview }: { readonly preview: ImportPreview }) {
+  const { counts, problem, unclear: ambiguity, warnings } = preview
+  return (
+    <>
       {problem !== null && (
         <p className="bad" role="alert">
           {words.problem(toSentence(problem))}
         </p>
       )}
-      <p role="status">{formatCounts(counts, problem !== null)}</p>
+      <p role="status">{describeEmptySelection(preview) ?? formatCounts(counts, problem !== null)}</p>
       {ambiguity !== null && <p className="warn">{words.unclear(toSentence(ambiguity))}</p>}
       {warnings.map(warning => (
         <p key={warning} className="warn">
@@ -32,8 +42,7 @@ export function ImportPreviewView({ preview }: { readonly preview: ImportPreview
         </p>
       ))}
       {preview.partitioning !== undefined && <p className={styles.note}>{preview.partitioning.note}</p>}
-      {rows.length > 0 && <RowTable rows={rows} />}
-    </section>
+    </>
   )
 }
 

@@ -1,4 +1,5 @@
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
+import { formatList } from '../../../../src-main/shared/text/lists.ts'
 import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
 
 const describeSelected = (count: number): string =>
@@ -59,6 +60,27 @@ export const texts = {
     noFile: 'Choose a file first.',
     reading: 'Reading the file…',
     noRecords: 'The file has no records.',
+    pathHint: 'A path on the computer that runs Brokerbench. A name without a folder refers to the exports folder.',
+    topics: {
+      found(topics: readonly string[], isWhole: boolean) {
+        const names = formatList(
+          topics.map(topic => topic || 'an unnamed topic'),
+          8,
+        )
+        return isWhole
+          ? `The file has records of ${plural(topics.length, 'topic')}: ${names}.`
+          : `The start of the file has records of ${names}. The rest may have other topics.`
+      },
+      source: (topic: string) => `Records for ${topic}`,
+      none: 'None',
+      recordsOf: (topic: string) => (topic === '' ? 'Records without a topic' : `Records of ${topic}`),
+      all: 'Records of all topics',
+      readAll: 'Read the whole file to list all topics',
+      other: (topic: string, records: number, isWhole: boolean) =>
+        `Import the records of ${topic} into ${topic} (${isWhole ? '' : 'at least '}${formatCount(records)})`,
+      choose: (topic: string) => `Choose the records for ${topic}, or tick another topic.`,
+      noRecords: (topic: string) => `The file has no records of ${topic}.`,
+    },
     keepPartition: 'Keep the file’s partitions instead of partitioning by key',
     keepTimestamp: 'Keep the file’s timestamps instead of using the current time',
     encoding: 'Encoding',
