@@ -114,7 +114,7 @@ const ExistsNote = () => (
 )
 
 /** Says which folder a bare file name is saved in. */
-export function FolderHint() {
+function FolderHint() {
   const { data } = useCall('app.info', undefined)
   const dataDirectory = data === undefined ? null : data.dataDirectory
   return words.folder(dataDirectory === null ? words.ownFolder : exportsFolderOf(dataDirectory))

@@ -63,7 +63,7 @@ export interface ColumnsInput {
   readonly isLive: boolean
 }
 
-export interface MessageColumnChoice extends ColumnChoice<RecordRow> {
+interface MessageColumnChoice extends ColumnChoice<RecordRow> {
   /** The columns that are left out because they are empty or repeat others. */
   readonly redundantIds: readonly string[]
 }
