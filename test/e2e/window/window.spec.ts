@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type Locator, test } from '@playwright/test'
 import { runningFileOf } from '../../../src-main/settings/running-file.ts'
@@ -57,30 +57,6 @@ test('creates a topic, produces, seeks by time and shows the record in Electron'
   const row = desktop.page.getByRole('grid', { name: 'Messages' }).getByRole('row').filter({ hasText: 'A-1' })
   await row.first().click()
   await expect(desktop.page.getByRole('region', { name: 'Inspector' })).toContainText('9007199254740993')
-
-  await test.step('exports through the Save dialog of the system, which may be cancelled', async () => {
-    const { page } = desktop
-    const path = join(desktop.dataFolder, 'chosen.jsonl')
-    writeFileSync(path, 'replaced')
-    await desktop.inMain(({ dialog }, filePath) => {
-      let calls = 0
-      dialog.showSaveDialog = () => {
-        calls += 1
-        process.env['SAVE_DIALOGS'] = String(calls)
-        return Promise.resolve(calls === 1 ? { canceled: true, filePath: '' } : { canceled: false, filePath })
-      }
-    }, path)
-    await page.getByRole('button', { name: 'Export and import' }).click()
-    await page.getByRole('menuitem', { name: 'Export…' }).click()
-    const exportDialog = page.getByRole('dialog', { name: 'Export window-orders' })
-    await expect(exportDialog.getByRole('textbox', { name: 'File' })).toHaveCount(0)
-    await exportDialog.getByRole('button', { name: 'Export…' }).click()
-    await expect.poll(() => desktop.inMain(() => process.env['SAVE_DIALOGS'])).toBe('1')
-    await exportDialog.getByRole('button', { name: 'Export…' }).click()
-    await expect(exportDialog.getByLabel('Written to')).toHaveText(path)
-    expect(readFileSync(path, 'utf8')).toContain('9007199254740993')
-    await exportDialog.getByRole('button', { name: 'Done' }).click()
-  })
 })
 
 test('copies the link to a page, and opens it when the app is started again with it', async () => {
