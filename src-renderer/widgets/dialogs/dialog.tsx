@@ -85,6 +85,12 @@ function OpenDialog(props: DialogProps) {
           className={styles.dialog}
           aria-describedby={undefined}
           style={{ '--dialog-width': `${widthPx}px` } as React.CSSProperties}
+          // The prompt has the focus a moment before Radix treats it as the topmost layer.
+          onEscapeKeyDown={event => {
+            if (!isAsking) return
+            event.preventDefault()
+            setAsking(false)
+          }}
           onOpenAutoFocus={event => {
             opener.current = document.activeElement
             focusFirstField(event)
