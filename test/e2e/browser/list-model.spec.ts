@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
 import fc from 'fast-check'
-import { messagesTable, openWorkbench, queryInput, showPage, workbench } from '../../helpers/app/browser-workbench.ts'
+import { messagesTable, openWorkbench, showPage, workbench } from '../../helpers/app/browser-workbench.ts'
 import { test } from '../../helpers/app/shared-serve.ts'
 import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
 
@@ -68,6 +68,7 @@ const stepCount = Number(process.env.LIST_MODEL_STEPS ?? 45)
 const seed = Number(process.env.LIST_MODEL_SEED ?? 1)
 
 const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
+const queryInput = (page: Page) => page.getByRole('combobox', { name: 'Query' })
 const keyCells = (page: Page) => messagesTable(page).locator('[role=gridcell][data-column="key"]')
 
 test.use({ viewport: { width: 1_600, height: 2_400 } })
@@ -203,7 +204,7 @@ for (const topics of [['single'], ['set-a', 'set-b', 'set-c']])
         await page.getByRole('radio', { name: /listed record/ }).check()
         await page.getByRole('dialog').getByRole('textbox').fill(name)
         await page.keyboard.press('Enter')
-        await expect(page.getByRole('dialog')).toContainText(/Exported \d+ record/)
+        await expect(page.getByRole('dialog')).toContainText('Export complete')
         await page.keyboard.press('Escape')
         const exported = (await readFile(join(serve.dataFolder, 'exports', name), 'utf8')).match(/K-\d+/g)
         expect(exported).toEqual(await keyCells(page).allTextContents())
