@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { OutputClosed } from '../../src-main/base/process/output-closed.ts'
@@ -71,8 +71,8 @@ afterAll(async () => {
 
 const run = (words: readonly string[], io: Partial<CommandIo> = {}) =>
   runCli(words, '', { dataDirectory: serve.dataFolder, version, ...io })
-const runHere = (words: readonly string[]) =>
-  run([...words, '--bootstrap-server', broker.bootstrap, '--command-config', configFile])
+const runHere = (words: readonly string[], io?: Partial<CommandIo>) =>
+  run([...words, '--bootstrap-server', broker.bootstrap, '--command-config', configFile], io)
 const runInApp = (words: readonly string[], io?: Partial<CommandIo>) => run([...words, '-c', 'staging'], io)
 
 describe('with a password that only the app has', () => {
@@ -101,6 +101,83 @@ describe('with a password that only the app has', () => {
   it('a closed output ends the command without an error', async () => {
     const write = () => Promise.reject(new OutputClosed())
     expect(await runInApp(['browse', 'orders', '--from', 'earliest'], { write })).toEqual({ status: 0, stdout: '', stderr: '' })
+  })
+})
+
+describe.each([
+  ['in its own process', runHere, 'here'],
+  ['through the app', runInApp, 'app'],
+])('browse --follow %s', (_name, runCommand, prefix) => {
+  async function produce(topic: string, values: readonly string[], partition = 0): Promise<void> {
+    const client = createClient({ bootstrap: broker.bootstrap, clientId: 'test' }, steadyEnv({ write: () => undefined }))
+    const producer = new KafkaProducer({}, client)
+    // New records are printed even if their timestamps are old.
+    await Promise.all(values.map(value => producer.send({ topic, partition, value, timestamp: 1 })))
+    await producer.close()
+    await client.close()
+  }
+  const create = (topic: string) => runHere(['topics', '--create', '--topic', topic, '--partitions', '2'])
+  const polling = { timeout: 20_000 }
+
+  /** `beforeWrite` gets the number of lines so far. */
+  function follow(line: string, beforeWrite: (count: number) => unknown) {
+    const interrupt = new AbortController()
+    onTestFinished(() => interrupt.abort())
+    const lines: string[] = []
+    const write: CommandIo['write'] = async data => {
+      const text = Buffer.from(data as string).toString()
+      await beforeWrite(lines.length)
+      lines.push(...text.trimEnd().split('\n'))
+    }
+    const ended = runCommand(['browse', '--follow', ...line.split(' ')], { signal: interrupt.signal, write })
+    return { lines, ended, interrupt: () => interrupt.abort() }
+  }
+
+  it('prints every match once, including those that arrive during the first part, and ends on Ctrl+C', async () => {
+    const topic = `${prefix}-seam`
+    const values = Array.from({ length: 3_000 }, (_, index) => `match-${index}`)
+    await create(topic)
+    await produce(topic, values.slice(0, 5), 1)
+    const { lines, ended, interrupt } = follow(`${topic} --newest 2 --partition 1 --query match --values`, async count => {
+      if (count > 0) return
+      await produce(topic, ['match elsewhere'])
+      await produce(topic, ['other', ...values.slice(5)], 1)
+    })
+    await expect.poll(() => lines.at(-1), polling).toBe(values.at(-1))
+    interrupt()
+    expect(await ended).toMatchObject({ status: 0, stderr: '' })
+    expect(lines).toEqual(values.slice(3))
+  })
+
+  it('follows a new topic of a pattern with the chosen decoder, notes a deleted one, and ends with its pipe', async () => {
+    const [first, second] = [`${prefix}-set-1`, `${prefix}-set-2`]
+    await create(first)
+    await produce(first, [btoa('old')])
+    const { lines, ended } = follow(`--include ${prefix}-set-.* --value-decoder base64>text`, async count => {
+      if (count === 2) throw new OutputClosed()
+      if (count > 0) return
+      await runHere(['topics', '--delete', '--topic', first])
+      await create(second)
+      await produce(second, [btoa('new')])
+    })
+    await expect.poll(() => lines, polling).toHaveLength(2)
+    expect(lines).toEqual([
+      expect.stringContaining(`${first}  0:0  null  old`),
+      expect.stringContaining(`${second}  0:0  null  new`),
+    ])
+    await produce(second, [btoa('unread')])
+    expect(await ended).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(`^Note: in ${first}, .*has been deleted.*\\n$`),
+    })
+  })
+
+  it.each([
+    ['orders --until -1m', 'give --follow or --until, not both'],
+    ['orders --offsets 5..9', '--offsets must have no end'],
+    ['orders,absent', 'absent could not be read'],
+  ])('fails for %s', async (line, message) => {
+    expect(await follow(line, () => undefined).ended).toMatchObject({ status: 1, stderr: expect.stringContaining(message) })
   })
 })
 

@@ -59,7 +59,10 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
   return {
     'records.scan': (request, context) =>
       streamWithinLimit(acquireJobSlot, () => streamScan(workers, 'records.scan', request, scanOptions(request, context))),
-    'records.browse': (request, { signal }) => streamWithinLimit(acquireJobSlot, () => streamBrowse(workers, request, signal)),
+    'records.browse': (request, { signal }) =>
+      streamWithinLimit(request.lines?.follow === undefined ? acquireJobSlot : acquireTailSlot, () =>
+        streamBrowse(workers, request, signal),
+      ),
     'records.countNew': (request, { signal }) =>
       countNewRecords(request, { client: monitors.of(request.connection).polling, signal }),
     'topicSet.scan': (request, { signal }) =>
@@ -231,7 +234,7 @@ async function* streamBrowse(
     )
   }
   for await (const item of workers.stream('records.browse', getRequest, { signal, ...(request.lines && oneItemAtATime) })) {
-    hasSentLines ||= item.kind === 'lines'
+    hasSentLines ||= item.kind === 'lines' || item.kind === 'printed'
     yield item
   }
 }

@@ -78,7 +78,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
     'records.browse': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         if (request.lines !== undefined) {
-          const createDecoding = createSetDecodings(context, request.lines.decoders, schemas)
+          const createDecoding = createSetDecodings(context, request.lines.decoders, schemas, topic => ({ ...request, topic }))
           return streamLines(request, request.lines, { client, threads, signal, createDecoding })
         }
         const source = { client, threads, decoding: createRequestDecoding(context, request, schemas) }

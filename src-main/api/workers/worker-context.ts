@@ -50,9 +50,10 @@ export function createSetDecodings(
   context: WorkerContext,
   decoders: readonly DecoderSelection[],
   schemas: SchemaSources,
+  chooseUnlisted = autoDecoders,
 ): (topic: string) => Decoding {
   const chosen = new Map(decoders.map(it => [it.topic, it]))
-  return topic => createRequestDecoding(context, chosen.get(topic) ?? autoDecoders(topic), schemas)
+  return topic => createRequestDecoding(context, chosen.get(topic) ?? chooseUnlisted(topic), schemas)
 }
 
 /** Wraps the methods that decode a key or value, so that they warn the main process before they spend a long time on a large one. */

@@ -24,6 +24,14 @@ const readOptions = {
   outlines: internalField(z.boolean()),
 }
 
+export const topicsMax = 100_000
+
+export const topicSet = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('all') }),
+  z.object({ kind: z.literal('names'), names: z.array(topicName).min(1).max(topicsMax).readonly() }),
+  z.object({ kind: z.literal('pattern'), pattern: z.string().min(1).max(1_000) }),
+])
+
 const text = z.string().min(1).max(10_000)
 
 const timeZone = z.string().min(1).max(64).optional()
@@ -167,6 +175,8 @@ const browseLines = z.object({
   ]),
   order: viewOrder.optional(),
   hintedFields: z.array(z.string().max(10_000)).max(1_000).readonly().optional(),
+  /** Goes on to print the new matches of these topics. Those that `decoders` doesn't list get the request's own. */
+  follow: topicSet.optional(),
 })
 
 const browseRecords = scanRecords

@@ -3,20 +3,13 @@ import { z } from 'zod'
 import type { Histogram, NewRecords, ScanItem, SetTailItem, SearchPlan } from '../views/search.ts'
 import { call, offset, onConnection, partition, stream, topicName } from './common.ts'
 import { decoder, start } from './records.ts'
-import { fieldStats, filter, histogram, scanRecords, tailRecords } from './search.ts'
+import { fieldStats, filter, histogram, scanRecords, tailRecords, topicSet, topicsMax } from './search.ts'
 import { exportInput } from './transfer.ts'
 import { viewOrder } from './view-layout.ts'
 import type { FieldStats } from '../views/stats.ts'
 import type { ExportProgress } from '../views/transfer.ts'
 
-const topicsMax = 100_000
 const rangesMax = 500_000
-
-const topicSet = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('all') }),
-  z.object({ kind: z.literal('names'), names: z.array(topicName).min(1).max(topicsMax).readonly() }),
-  z.object({ kind: z.literal('pattern'), pattern: z.string().min(1).max(1_000) }),
-])
 
 export const onTopicSet = onConnection.extend({
   topics: topicSet,

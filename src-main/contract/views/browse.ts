@@ -42,10 +42,17 @@ export interface PrintedOutcome extends BrowseOutcome {
   readonly isCut: boolean
 }
 
-/** Records are followed by `done`. A request with `lines` gets lines and progress instead, followed by `printed`. */
+/** What `browse --follow` has not reported before. The gaps are also in `notes`. */
+export type FollowNotes = Pick<BrowseOutcome, 'notes' | 'coverage'>
+
+/**
+ * Records are followed by `done`. A request with `lines` gets lines and progress instead, followed by `printed`. With `lines.follow`,
+ * lines and notes continue after that.
+ */
 export type BrowseItem =
   | { readonly kind: 'record'; readonly record: PrintedRecord }
   | ({ readonly kind: 'done' } & BrowseOutcome)
   | { readonly kind: 'lines'; readonly text: string }
   | { readonly kind: 'progress'; readonly scanned: number; readonly offsetCount: number }
   | ({ readonly kind: 'printed' } & PrintedOutcome)
+  | ({ readonly kind: 'notes' } & FollowNotes)

@@ -40,6 +40,8 @@ interface BrowseOptions extends PassContext {
   readonly watched?: readonly string[] | undefined
   /** `offsetCount` is the size of the selected ranges. A search for the newest records may end long before that. */
   readonly onProgress?: (scanned: number, offsetCount: number) => void
+  /** Called before any record is read. */
+  readonly onSelected?: (topics: readonly ReadableTopic[]) => void
 }
 
 export interface BrowseRequest extends BrowseOptions, SelectionSource {
@@ -80,6 +82,7 @@ export async function browseRecords<Output extends { readonly earliestMs: number
   const { signal } = request
   const { start, newest = null, filter = null } = request.selection
   const topics = await failIfInterrupted('createDecoding' in request ? selectSet(request) : selectTopic(request), signal)
+  request.onSelected?.(topics)
   const onClose = newest === null && 'onTopicEnd' in request ? request.onTopicEnd : undefined
   const openScan = <TaskOutput>(task: ScanTask<TaskOutput>) => {
     const pass = new TopicPass(topics, task, { ...request, onClose })

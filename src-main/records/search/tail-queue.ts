@@ -19,6 +19,8 @@ export interface TailLimits {
   readonly burstRowsMax: number
   /** How many matches are kept for each item while a sustained rate is being thinned. */
   readonly thinnedRowsMax: number
+  /** Overrides both. The caller must then limit the queue, by waiting before it adds more. */
+  readonly isLossless?: boolean | undefined
 }
 
 interface QueuedRecord {
@@ -54,6 +56,10 @@ export class TailQueue {
    */
   add(partition: number, records: readonly LogRecord[], lag: number): void {
     if (records.length === 0) return
+    if (this.#limits.isLossless === true) {
+      for (const record of records) this.#push(partition, record)
+      return
+    }
     const burstRowsMax = this.#rate.add(records.length) ? 0 : this.#limits.burstRowsMax
     const capacity = Math.max(burstRowsMax, this.#limits.thinnedRowsMax)
     this.skipOldest(this.#records.length + records.length - capacity)

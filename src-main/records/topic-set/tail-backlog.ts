@@ -9,15 +9,25 @@ export class TailBacklog<Topic extends { readonly queue: TailQueue }> {
   /** The topics that have something to report, with what they contribute to the totals. */
   readonly #changed = new Map<Topic, { readonly rows: number; readonly bytes: number }>()
   readonly #events = new EventEmitter().setMaxListeners(0)
+  readonly #isLossless: boolean
   #rows = 0
   #bytes = 0
+
+  /** A lossless backlog is never trimmed. It is full instead. */
+  constructor({ isLossless = false }: { readonly isLossless?: boolean | undefined } = {}) {
+    this.#isLossless = isLossless
+  }
+
+  get hasRows(): boolean {
+    return this.#rows > 0
+  }
 
   get heldBytes(): number {
     return this.#bytes
   }
 
   get isFull(): boolean {
-    return this.#bytes > heldBytesMax
+    return this.#bytes > heldBytesMax || (this.#isLossless && this.#rows > keptRowsMax)
   }
 
   async waitForRoom(signal: AbortSignal): Promise<void> {
@@ -26,7 +36,7 @@ export class TailBacklog<Topic extends { readonly queue: TailQueue }> {
 
   noteChange(topic: Topic): void {
     this.#recount(topic)
-    if (this.#rows <= 2 * Math.max(keptRowsMax, this.#changed.size)) return
+    if (this.#isLossless || this.#rows <= 2 * Math.max(keptRowsMax, this.#changed.size)) return
     const share = this.#findFairShare(keptRowsMax)
     for (const other of this.#changed.keys()) {
       other.queue.skipOldest(other.queue.records.length - share)

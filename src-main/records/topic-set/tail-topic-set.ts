@@ -12,6 +12,7 @@ import { createGap, toCoverage } from '../../shared/gaps.ts'
 import { formatTermShare, listHintMessages } from '../../shared/query/explanation.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { toReadGap } from '../reading/partition-gaps.ts'
+import type { MergedRecord } from '../reading/merge.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import { createEventLoopPause } from '../search/event-loop-pause.ts'
 import { outlastsWorker } from '../../shared/resumable-tail.ts'
@@ -35,7 +36,30 @@ const partitionErrors: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'T
 /** Each tail has its own connections, because a long poll delays all later requests on the same connection. */
 let tailCount = 0
 
+type RowsItem = Extract<SetTailItem, { kind: 'rows' }>
+
+/** A `SetTailItem` whose matches are not yet rows. Each topic's are in the order of their arrival. */
+type MatchesItem =
+  | Exclude<SetTailItem, RowsItem>
+  | (Omit<RowsItem, 'rows'> & {
+      readonly matches: readonly { readonly topic: TailedTopic; readonly shown: readonly MergedRecord[] }[]
+    })
+
 export async function* tailTopicSet(context: SetTailContext): AsyncGenerator<SetTailItem, void> {
+  for await (const item of tailMatches(context)) {
+    if (item.kind !== 'rows') {
+      yield item
+      continue
+    }
+    const { matches, ...rest } = item
+    const eventLoopPause = createEventLoopPause(context.client.env.clock)
+    const rows: RecordRow[] = []
+    for (const { topic, shown } of matches) rows.push(...(await topic.createRows(shown, eventLoopPause)))
+    yield { ...rest, rows: rows.sort(byTime) }
+  }
+}
+
+export async function* tailMatches(context: SetTailContext): AsyncGenerator<MatchesItem, void> {
   const stop = new AbortController()
   const signal = forkSignal(AbortSignal.any([context.signal, stop.signal]))
   const tail = new SetTail({ ...context, signal })
@@ -45,7 +69,7 @@ export async function* tailTopicSet(context: SetTailContext): AsyncGenerator<Set
   try {
     while (!signal.aborted) {
       yield* tail.takeItems()
-      await pause(context.client.env.timers, sendIntervalMs)
+      await pause(context.client.env.timers, tail.isCatchingUp ? 0 : sendIntervalMs)
     }
     if (!context.signal.aborted) stop.signal.throwIfAborted()
   } finally {
@@ -55,7 +79,7 @@ export async function* tailTopicSet(context: SetTailContext): AsyncGenerator<Set
 
 class SetTail {
   readonly #context: SetTailContext
-  readonly #backlog = new TailBacklog<TailedTopic>()
+  readonly #backlog: TailBacklog<TailedTopic>
   readonly #topics = new Map<string, TailedTopic>()
   readonly #topicErrors = new Map<string, Gap>()
   /** The gaps that remain from before a topic was recreated. */
@@ -68,19 +92,24 @@ class SetTail {
   #notices: Explained & { readonly coverage: Coverage }
   #noticesText = ''
   #noticesAtMs = Number.NEGATIVE_INFINITY
-  #failure: SetTailItem | undefined
+  #failure: MatchesItem | undefined
   #seenTotal = 0
 
   constructor(context: SetTailContext) {
     this.#context = context
+    this.#backlog = new TailBacklog(context)
     const search = createTailSearch('', newDecoding({ topic: '', key: 'auto', value: 'auto' }), context)
     this.#emptySummary = search.summarize({ isDone: false })
     this.#notices = { coverage: fullCoverage, explanation: this.#emptySummary.explanation }
   }
 
+  get isCatchingUp(): boolean {
+    return this.#context.isLossless === true && this.#backlog.hasRows
+  }
+
   /** Fetches until the signal aborts. */
   async follow(starts: readonly TopicPosition[]): Promise<void> {
-    const { client, request, signal } = this.#context
+    const { client, request, signal, isLossless = false } = this.#context
     const muted = new Set(request.muted)
     let partitionCount = 0
     tailCount += 1
@@ -100,7 +129,8 @@ class SetTail {
         const topic = new TailedTopic(start, this.#context, this.#backlog)
         this.#topics.set(start.topic, topic)
         partitionCount += topic.partitions.length
-        topic.reader.expectResponses(topic.partitions, () => computeFetchWaitMs(partitionCount))
+        // While fetching is paused, every leader would seem silent. One that really is fails its request in the end.
+        if (!isLossless) topic.reader.expectResponses(topic.partitions, () => computeFetchWaitMs(partitionCount))
       },
       onTopicError: (topic, error) => {
         if (error === undefined) this.#topicErrors.delete(topic)
@@ -122,7 +152,7 @@ class SetTail {
     )
   }
 
-  async *takeItems(): AsyncGenerator<SetTailItem, void> {
+  async *takeItems(): AsyncGenerator<MatchesItem, void> {
     const failure = this.#failure
     this.#failure = undefined
     if (failure !== undefined) yield failure
@@ -140,13 +170,10 @@ class SetTail {
     this.#seenTotal += seen
     const next = [...this.#unsentPositions.values()]
     this.#unsentPositions.clear()
-    await this.#loadUsualFormats(parts.filter(it => it.shown.length > 0).map(it => it.topic))
-    const eventLoopPause = createEventLoopPause(this.#context.client.env.clock)
-    const rows: RecordRow[] = []
-    for (const { topic, shown } of parts) rows.push(...(await topic.createRows(shown, eventLoopPause)))
-    rows.sort(byTime)
+    const matches = parts.filter(it => it.shown.length > 0)
+    await this.#loadUsualFormats(matches.map(it => it.topic))
     const skipped = parts.flatMap(it => it.skipped)
-    yield { kind: 'rows', rows, skipped, seen, seenTotal: this.#seenTotal, next, heldBytes, settled, ...this.#notices }
+    yield { kind: 'rows', matches, skipped, seen, seenTotal: this.#seenTotal, next, heldBytes, settled, ...this.#notices }
   }
 
   #noteRecreated(start: TopicPosition): void {

@@ -9,6 +9,7 @@ import { endOf, type LogRecord } from '../../formats/log-record.ts'
 import { createGap, formatPartitions } from '../../shared/gaps.ts'
 import type { MergedRecord } from '../reading/merge.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
+import type { OpenTopic } from '../scan-workers/scan-task.ts'
 import type { EventLoopPause } from '../search/event-loop-pause.ts'
 import { createRegexTimeout } from '../search/filters/regex-timeout.ts'
 import { TailQueue } from '../search/tail-queue.ts'
@@ -22,11 +23,15 @@ export const sendIntervalMs = 100
 
 export interface SetTailContext extends TopicSetSource {
   readonly request: Omit<ParsedOf<'topicSet.tail'>, 'connection' | 'decoders'>
+  /** Skips no match, whatever the request's limits. Fetching pauses while the caller is slower than the producers. */
+  readonly isLossless?: boolean
 }
 
 /** One topic of a tail. A recreated topic gets a new one. */
 export class TailedTopic {
   readonly name: string
+  /** The `topic` of its rows and ranges. */
+  readonly label: string | undefined
   /** The partitions that are followed from the start. */
   readonly partitions: readonly number[]
   readonly reader: TopicReader
@@ -40,13 +45,15 @@ export class TailedTopic {
   #state: TailState | undefined
   #decoding: Decoding | undefined
   #search: TopicSearch | undefined
+  #origin: OpenTopic | undefined
 
   constructor(start: TopicPosition, context: SetTailContext, backlog: TailBacklog<TailedTopic>) {
-    const { client, request } = context
+    const { client, request, isLossless } = context
     this.name = start.topic
+    this.label = request.isInSet ? start.topic : undefined
     this.reader = new TopicReader(client, { topic: start.topic, isolation: request.isolation })
     const thinnedRowsMax = Math.max(1, Math.ceil((request.rowsPerSecondMax * sendIntervalMs) / 1_000))
-    this.queue = new TailQueue({ burstRowsMax: request.burstRowsMax, thinnedRowsMax }, client.env.clock)
+    this.queue = new TailQueue({ burstRowsMax: request.burstRowsMax, thinnedRowsMax, isLossless }, client.env.clock)
     this.#context = context
     this.#backlog = backlog
     this.#start = start
@@ -97,7 +104,7 @@ export class TailedTopic {
       while (offsets.length < partition) offsets.push(isFollowed(this.#context.request, offsets.length) ? 0 : null)
       offsets[partition] = next[index] ?? 0
     }
-    const addTopic = <Value>(value: Value) => ({ ...inTopic(this.#context.request.isInSet ? this.name : undefined), ...value })
+    const addTopic = <Value>(value: Value) => ({ ...inTopic(this.label), ...value })
     return { shown, seen, skipped: skipped.map(addTopic), settled: settled.map(addTopic), position: { ...this.#start, offsets } }
   }
 
@@ -123,6 +130,18 @@ export class TailedTopic {
     return rows
   }
 
+  /** What a scan's task needs to format this topic's matches. They cannot be sorted by partition. */
+  get origin(): OpenTopic {
+    const { search } = this.#getSearch()
+    return (this.#origin ??= {
+      ...inTopic(this.label),
+      search,
+      decoding: this.#getDecoding(),
+      partitionBase: 0,
+      partitionCount: 0,
+    })
+  }
+
   listGaps(): readonly Gap[] {
     const startedLate = this.#unreadableAtStart.filter(partition => !this.#unstartedPartitions.has(partition))
     const lateGaps = startedLate.length === 0 ? [] : [describeLateStart(startedLate)]
@@ -137,9 +156,12 @@ export class TailedTopic {
     return (this.#state ??= newTailState(this.queue))
   }
 
+  #getDecoding(): Decoding {
+    return (this.#decoding ??= this.#context.createDecoding(this.name))
+  }
+
   #getSearch(): TopicSearch {
-    this.#decoding ??= this.#context.createDecoding(this.name)
-    return (this.#search ??= createTailSearch(this.name, this.#decoding, this.#context))
+    return (this.#search ??= createTailSearch(this.name, this.#getDecoding(), this.#context))
   }
 }
 

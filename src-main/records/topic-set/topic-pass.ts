@@ -30,7 +30,10 @@ import { combineSummaries, emptySummary, type SearchCounts, type SearchSummary }
 import { type SelectedTopic, topicsAtOnceMax } from './selected-topics.ts'
 
 export interface ReadableTopic
-  extends Pick<SelectedTopic, 'selection' | 'label' | 'ranges' | 'recordsAbout' | 'hasFailed' | 'problem' | 'read' | 'listGaps'> {
+  extends Pick<
+    SelectedTopic,
+    'selection' | 'label' | 'ranges' | 'recordsAbout' | 'logEnds' | 'hasFailed' | 'problem' | 'read' | 'listGaps'
+  > {
   createSource(): SelectionSource
 }
 
@@ -38,12 +41,16 @@ export interface ReadableTopic
 export async function selectSingleTopic(selection: RecordSelection, source: SelectionSource): Promise<ReadableTopic> {
   // An invalid filter fails without waiting for the cluster.
   createSearch(selection, source, [])
-  const { ranges, recordsAbout, read, unreadable, coverage } = await resolveSelection({ ...selection, newest: null }, source)
+  const { ranges, recordsAbout, logEnds, read, unreadable, coverage } = await resolveSelection(
+    { ...selection, newest: null },
+    source,
+  )
   return {
     selection,
     label: undefined,
     ranges,
     recordsAbout,
+    logEnds,
     hasFailed: false,
     problem: unreadable,
     read,

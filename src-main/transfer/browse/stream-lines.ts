@@ -1,8 +1,9 @@
 import { streamEmitted } from '../../base/calls/emitted.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { BrowseItem } from '../../contract/views/browse.ts'
+import type { BrowseItem, FollowNotes, PrintedOutcome } from '../../contract/views/browse.ts'
 import type { TopicSetSource } from '../../records/topic-set/selected-topics.ts'
 import type { PassContext } from '../../records/topic-set/topic-pass.ts'
+import { followRecords } from './follow-records.ts'
 import { printRecords } from './print-records.ts'
 
 type Request = ParsedOf<'records.browse'>
@@ -17,7 +18,18 @@ const progressIntervalMs = 500
 /** Serves `records.browse` for the command. The scan pauses until its last lines have been read. */
 export async function* streamLines(
   { topic, partitions, start, untilMs, filter }: Request,
-  { decoders, isSet, isolation, untilOffset, newest, style, order, hintedFields, printedMax }: NonNullable<Request['lines']>,
+  {
+    decoders,
+    isSet,
+    isolation,
+    untilOffset,
+    newest,
+    style,
+    order,
+    hintedFields,
+    printedMax,
+    follow,
+  }: NonNullable<Request['lines']>,
   source: TopicSetSource & PassContext,
 ): AsyncGenerator<BrowseItem, void> {
   const { client, createDecoding, threads } = source
@@ -49,9 +61,14 @@ export async function* streamLines(
       emit({ item: { kind: 'progress', scanned, offsetCount } })
     }
     await client.refresh(names, { signal })
-    const outcome = await printRecords({ ...target, client, threads, signal, onProgress }, settings, write)
-    signal.throwIfAborted()
-    emit({ item: { kind: 'printed', ...outcome } })
+    const request = { ...target, client, threads, signal, onProgress }
+    const onPrinted = (outcome: PrintedOutcome) => {
+      signal.throwIfAborted()
+      emit({ item: { kind: 'printed', ...outcome } })
+    }
+    const onNotes = (notes: FollowNotes) => emit({ item: { kind: 'notes', ...notes } })
+    if (follow === undefined) onPrinted(await printRecords(request, settings, write))
+    else await followRecords(request, settings, write, { topics: follow, onPrinted, onNotes })
   }
   for await (const { item, onRead } of streamEmitted(source.signal, print)) {
     yield item

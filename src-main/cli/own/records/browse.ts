@@ -1,5 +1,6 @@
 // The `browse` command. It selects records by its options or by a view that was saved in the app, decodes them, and prints one per line.
 // Notes about the result, such as decoding failures, go to standard error. `given` has the values of the options.
+import type { FollowNotes, PrintedOutcome } from '../../../contract/views/browse.ts'
 import type { PrintSettings } from '../../../transfer/browse/print-records.ts'
 import { type BrowseJob, runBrowseJob } from './browse-source.ts'
 import type { BrowsedView } from './browse-view.ts'
@@ -28,6 +29,7 @@ const options = {
   ...schemaOptions,
   view: text('NAME', 'a view saved in the app, with its columns and order; other options override it'),
   values: flag('print only the decoded values, one per line, such as for jq'),
+  follow: flag('then print new matches as they arrive, until Ctrl+C'),
 }
 
 type Context = CommandContext<typeof options>
@@ -39,28 +41,46 @@ export const browse = defineCommand({
     'orders',
     "orders --from -15m --query 'city:Lagos total>100'",
     'orders --from earliest --values | jq .total',
+    'orders --follow --query Lagos',
     'orders -b kafka:9092 --key C-1041',
     '--all-topics --query ORD-100500',
     "--view 'Large orders' --from -1d",
   ],
   async run(context) {
-    const { given, io } = context
     const savedView = await openRequestedView(context)
     const plan = planBrowse(context, savedView)
     const outcome = await runBrowseJob(await CommandCluster.find(context), createJob(context, plan))
-    const { notes, coverage, formatHints, uncommittedNotes, isCut } = outcome
-    for (const hint of formatHints) io.printError(`Note: ${describeHint(hint, hintStyle)}`)
-    for (const note of notes) io.printError(`Note: ${withoutControls(note)}`)
-    // `coverage.gaps` are the parts that could not be searched. They go to standard error, since standard output is only for records.
-    if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
-    if (!given.json) for (const note of uncommittedNotes) io.printError(`Note: ${note}; --json marks them`)
-    if (isCut) {
-      const subject = savedView === undefined ? 'matches' : 'records of the view'
-      io.printError(`Note: these are only the newest ${newestDefault} ${subject}; add --newest COUNT or --from earliest`)
-    }
+    // With `--follow`, this was reported before the new records.
+    if (!context.given.follow) reportOutcome(context, plan, outcome)
     if (outcome.problem !== null) throw new CommandFailure(withoutControls(outcome.problem))
   },
 })
+
+function reportNotes({ given, io }: Context, { notes, coverage }: FollowNotes): void {
+  for (const note of notes) io.printError(`Note: ${withoutControls(note)}`)
+  // `coverage.gaps` are the parts that could not be searched. They go to standard error, since standard output is only for records.
+  if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
+}
+
+function reportOutcome(context: Context, { savedView }: BrowsePlan, outcome: PrintedOutcome): void {
+  const { given, io } = context
+  for (const hint of outcome.formatHints) io.printError(`Note: ${describeHint(hint, hintStyle)}`)
+  reportNotes(context, outcome)
+  if (!given.json) for (const note of outcome.uncommittedNotes) io.printError(`Note: ${note}; --json marks them`)
+  if (outcome.isCut) {
+    const subject = savedView === undefined ? 'matches' : 'records of the view'
+    io.printError(`Note: these are only the newest ${newestDefault} ${subject}; add --newest COUNT or --from earliest`)
+  }
+}
+
+/** A range with an end leaves no new records to follow. */
+function assertOpenEnded({ given }: Context, { start, untilMs, untilOffset }: BrowseJob['selection']): void {
+  if (given.until !== undefined) throw new UsageFailure('give --follow or --until, not both')
+  if (untilOffset !== null) throw new UsageFailure('with --follow, --offsets must have no end, as in 48000..')
+  if (untilMs !== null) throw new UsageFailure('the view has an end time, so it cannot be followed; save it without one')
+  if (start.kind === 'offsets' && start.offsets.some(it => it.untilOffset !== undefined))
+    throw new UsageFailure('the view has end offsets, so it cannot be followed; add --from, or --offsets without an end')
+}
 
 async function openRequestedView({ given, io }: Context): Promise<BrowsedView | undefined> {
   if (given.view === undefined) return undefined
@@ -78,6 +98,7 @@ function planBrowse(context: Context, savedView: BrowsedView | undefined) {
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
   const selection = savedView?.selection ?? parseSelection(given, { newestMin: 0, onNote: printNotes(io) })
   if (typeof target !== 'string') assertAppliesToSet(selection)
+  if (given.follow) assertOpenEnded(context, selection)
   const hasStart =
     savedView === undefined ? given.from !== undefined || given.offsets !== undefined : selection.start.kind !== 'newest'
   const usesDefaultLimit = given.newest === undefined && !hasStart
@@ -121,6 +142,13 @@ function createJob(context: Context, plan: BrowsePlan): BrowseJob {
         { 'key-decoder': given['key-decoder'] ?? it.keyDecoder, 'value-decoder': given['value-decoder'] ?? it.valueDecoder },
       ]),
     ),
+    follow: given.follow
+      ? {
+          topics: typeof target === 'string' ? { kind: 'names', names: [target] } : target,
+          onPrinted: outcome => reportOutcome(context, plan, outcome),
+          onNotes: notes => reportNotes(context, notes),
+        }
+      : undefined,
     async write(data) {
       await io.write(data)
       // No progress line is needed while records are being printed.

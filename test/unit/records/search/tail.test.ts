@@ -154,6 +154,18 @@ it('gives the outcome of a transaction to its sent and its waiting records', () 
   expect(shown.map(it => it.record.transaction)).toEqual(['open', 'aborted'])
 })
 
+it('a lossless tail skips nothing, and is full until its records have been taken', () => {
+  const backlog = new TailBacklog({ isLossless: true })
+  const topic = { queue: new TailQueue({ thinnedRowsMax: 1, burstRowsMax: 0, isLossless: true }, new ManualTime()) }
+  const records = Array.from({ length: 21_000 }, (_, offset) => record(offset, null))
+  topic.queue.add(0, records, 1_000_000)
+  backlog.noteChange(topic)
+  expect(backlog.isFull).toBe(true)
+  let shownCount = 0
+  while (backlog.hasRows) backlog.takeEach(({ queue }, rowsMax) => (shownCount += queue.take(rowsMax).shown.length))
+  expect([shownCount, backlog.isFull]).toEqual([21_000, false])
+})
+
 it('in a topic set, trims and delays only the longest queues', () => {
   const backlog = new TailBacklog()
   for (const length of [10, 9_000, 9_000, 9_000, 90]) {
