@@ -17,7 +17,7 @@ export interface TailState {
   take(rowsMax?: number): TailSnapshot
 }
 
-export interface TailSnapshot {
+interface TailSnapshot {
   readonly shown: readonly MergedRecord[]
   /** The offsets of the matches between the previous snapshot and `shown`. */
   readonly skipped: readonly OffsetRange[]
