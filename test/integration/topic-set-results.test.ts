@@ -240,3 +240,22 @@ it.each([
       stderr: expect.stringContaining(message),
     })
 })
+
+it("does not follow a view's muted topics", async () => {
+  await bench.call('topics.create', { connection, topic: 'followed', partitions: 1, replicationFactor: 1 })
+  const view = { name: 'Followed', topics: toSet('followed', 'text'), muted: ['text'] }
+  await bench.call('saved.changeAnyView', { before: null, after: view })
+  const produce = (text: string) =>
+    bench.call('records.produce', { connection, topic: 'followed', key: null, value: { encoding: 'text', text } })
+  await produce('old')
+  const interrupt = new AbortController()
+  const lines: string[] = []
+  const write = async (data: string | Uint8Array) => {
+    lines.push(...splitLines(Buffer.from(data).toString()))
+    if (lines.length === 1) await produce('new')
+    else interrupt.abort()
+  }
+  const words = ['browse', '--view', 'Followed', '--follow', '--values', '-b', bench.host.bootstrap]
+  await runCli(words, '', { dataDirectory, write, signal: interrupt.signal })
+  expect(lines).toEqual(['old', 'new'])
+})

@@ -177,6 +177,8 @@ const browseLines = z.object({
   hintedFields: z.array(z.string().max(10_000)).max(1_000).readonly().optional(),
   /** Goes on to print the new matches of these topics. Those that `decoders` doesn't list get the request's own. */
   follow: topicSet.optional(),
+  /** The topics of `follow` that a saved view leaves out. */
+  muted: z.array(topicName).max(topicsMax).readonly().optional(),
 })
 
 const browseRecords = scanRecords

@@ -17,6 +17,7 @@ type Request = BrowseRequest | BrowseSetRequest
 export interface FollowOptions {
   /** As the user has given them, so that a pattern also matches the topics that are created later. */
   readonly topics: TopicSet
+  readonly muted: readonly string[] | undefined
   /** Called once the existing records have been printed. */
   readonly onPrinted: (outcome: PrintedOutcome) => void
   readonly onNotes: (notes: FollowNotes) => void
@@ -30,7 +31,7 @@ export async function followRecords(
   request: Request,
   settings: PrintSettings,
   write: WriteOutput,
-  { topics, onPrinted, onNotes }: FollowOptions,
+  { topics, muted = [], onPrinted, onNotes }: FollowOptions,
 ): Promise<PrintedOutcome> {
   const { signal, selection } = request
   let from: TopicPosition[] = []
@@ -47,7 +48,7 @@ export async function followRecords(
   const isBeforeStart = (topic: TopicPosition | undefined, partition: number, offset: number) =>
     offset >= (topic?.offsets?.[partition] ?? 0) && offset < (requestedOffset(selection.start, partition) ?? 0)
   try {
-    for await (const item of tailMatches(createTailContext(request, topics, from))) {
+    for await (const item of tailMatches(createTailContext(request, { topics, muted, from }))) {
       if (item.kind === 'failure') reporter.reportFailure(item.message)
       if (item.kind !== 'rows') continue
       const found = item.matches.flatMap(({ topic: { name, origin }, shown }) =>
@@ -73,18 +74,21 @@ function findEndPosition({ selection: { topic }, logEnds }: ReadableTopic): Topi
   return { topic, topicId: logEnds?.topicId ?? null, offsets: Array.from(offsets, offset => offset ?? null) }
 }
 
-function createTailContext(request: Request, topics: TopicSet, from: readonly TopicPosition[]): SetTailContext {
+function createTailContext(
+  request: Request,
+  followed: Pick<SetTailContext['request'], 'topics' | 'muted' | 'from'>,
+): SetTailContext {
   const { client, signal, selection } = request
   const { filter = null, isolation = 'read-uncommitted' } = selection
   const isInSet = 'createDecoding' in request
   const partitions = isInSet ? null : request.selection.partitions
-  const unusedOptions = { fields: [], batchFacts: false, rowsPerSecondMax: 1, burstRowsMax: 0, muted: [] }
+  const unusedOptions = { fields: [], batchFacts: false, rowsPerSecondMax: 1, burstRowsMax: 0 }
   return {
     client,
     signal,
     createDecoding: isInSet ? request.createDecoding : () => request.decoding ?? createAutoDecoding(request.selection.topic),
     isLossless: true,
-    request: { ...unusedOptions, topics, partitions: partitions && [...partitions], isInSet, isolation, filter, from },
+    request: { ...unusedOptions, ...followed, partitions: partitions && [...partitions], isInSet, isolation, filter },
   }
 }
 

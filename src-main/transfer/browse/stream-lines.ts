@@ -29,6 +29,7 @@ export async function* streamLines(
     hintedFields,
     printedMax,
     follow,
+    muted,
   }: NonNullable<Request['lines']>,
   source: TopicSetSource & PassContext,
 ): AsyncGenerator<BrowseItem, void> {
@@ -68,7 +69,7 @@ export async function* streamLines(
     }
     const onNotes = (notes: FollowNotes) => emit({ item: { kind: 'notes', ...notes } })
     if (follow === undefined) onPrinted(await printRecords(request, settings, write))
-    else await followRecords(request, settings, write, { topics: follow, onPrinted, onNotes })
+    else await followRecords(request, settings, write, { topics: follow, muted, onPrinted, onNotes })
   }
   for await (const { item, onRead } of streamEmitted(source.signal, print)) {
     yield item

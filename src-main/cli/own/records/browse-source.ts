@@ -70,7 +70,7 @@ async function browseInApp(app: AppCalls, { context }: CommandCluster, job: Brow
   const names = isSet ? (await listDecodersOfSet(app, target, job.decoders)).topics.names : [target]
   const decoders = names.map(topic => ({ topic, ...toDecoderInput(findDecoders(job, topic)) }))
   const { hasFilter: _hasFilter, ...format } = settings
-  const lines = { ...format, decoders, isSet, isolation, untilOffset, newest, follow: follow?.topics }
+  const lines = { ...format, decoders, isSet, isolation, untilOffset, newest, follow: follow?.topics, muted: follow?.muted }
   const outputFailed = new AbortController()
   const signal = AbortSignal.any([context.io.signal, outputFailed.signal])
   let lastWrite = Promise.resolve()

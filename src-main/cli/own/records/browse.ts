@@ -145,6 +145,7 @@ function createJob(context: Context, plan: BrowsePlan): BrowseJob {
     follow: given.follow
       ? {
           topics: typeof target === 'string' ? { kind: 'names', names: [target] } : target,
+          muted: typeof target === 'string' ? undefined : target.muted,
           onPrinted: outcome => reportOutcome(context, plan, outcome),
           onNotes: notes => reportNotes(context, notes),
         }
