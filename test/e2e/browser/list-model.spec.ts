@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { messagesTable, openWorkbench, showPage, workbench } from '../../helpers/app/browser-workbench.ts'
 import { test } from '../../helpers/app/shared-serve.ts'
 import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'

@@ -275,6 +275,7 @@ test('reads the time range that was selected on the histogram', async () => {
 })
 
 test('shows new records live, and keeps receiving them while paused', async () => {
+  await workbench(page).startAt('Newest')
   await workbench(page).startAt('Live')
   const bar = page.getByRole('group', { name: 'Live tail' })
   await expect(bar.getByText('live', { exact: true })).toBeVisible()

@@ -66,7 +66,7 @@ async function fillSorter(records: readonly MergedRecord[], options: Partial<Sor
     ...options,
   })
   onTestFinished(() => sorter.close())
-  const readKey = options.order && createSortKeyReader(options.order, decoding)
+  const readKey = typeof options.order === 'object' ? createSortKeyReader(options.order, decoding) : undefined
   for (const merged of records)
     await sorter.add(merged.partition, toLines(merged.record, formatLine(merged), readKey?.(merged.partition, merged.record)))
   return sorter

@@ -23,7 +23,7 @@ export interface ReadContext {
   readonly untilMs: number | null
 }
 
-export interface TopicSetContext extends Pick<ReadContext, 'connection' | 'isolation' | 'start' | 'untilMs'> {
+interface TopicSetContext extends Pick<ReadContext, 'connection' | 'isolation' | 'start' | 'untilMs'> {
   readonly topics: TopicSet
   readonly partitions: null
   /** Only for the topics whose decoders the user has chosen. */
