@@ -13,6 +13,13 @@ it.each([
   const rows = [30, 5, 20].map((timestampMs, offset) => ({ partition: offset % 2, offset, timestampMs }))
   const columns = [{ id: 'tied', value: () => 1 }] as unknown as Column<RecordRow>[]
   const reading = { sorting: { column, descending: true } }
-  const messages = { rows, context: { start: { kind: 'newest' } }, reading, live: null, rowFilter } as unknown as Messages
+  const messages = {
+    rows,
+    storedRows: rows,
+    storedCount: rows.length,
+    context: { start: { kind: 'newest' } },
+    reading,
+    rowFilter,
+  } as unknown as Messages
   expect(renderHook(() => useRowOrder(messages, columns)).result.current.rows.map(row => row.timestampMs)).toEqual(times)
 })

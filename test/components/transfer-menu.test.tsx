@@ -47,6 +47,7 @@ it.each([
   ['The 2 selected records', { selected: toRows(5, 9) }, { positions: toRows(9, 5), keepsOrder: true }],
   ['The 2 selected records', { selected: toRows(5, 70) }, { positions: toRows(5, 70), keepsOrder: false }],
   ['All matches of A-1', { listed: null }, undefined],
+  ['All matches of A-1', { isPartial: true }, undefined],
 ])('exports %s by default (%#)', async (name, props, expected) => {
   const { user, bridge } = await choose('Export…', props)
   screen.getByRole('radio', { name, checked: true })

@@ -207,6 +207,20 @@ it('exports listed rows in their order, and reports those that no longer exist',
   expect(readExport().map(parseRow)).toMatchObject(positions.toSpliced(2, 1))
 })
 
+it('does not export a record that has taken the offset of a listed row', async () => {
+  const [listed] = await browse('text', '--partition', '1', '--offsets', '0..0')
+  const { partition, offset, timestampMs } = listed ?? expect.unreachable()
+  const positions = [
+    { topic: 'text', partition, offset, timestampMs },
+    { topic: 'text', partition, offset: 1, timestampMs: 1 },
+  ]
+  const input = { ...file, topics: { kind: 'all' }, rows: { positions, keepsOrder: true } } as const
+  expect(await readLast(bench.stream('topicSet.export', input, signal))).toMatchObject({
+    records: 1,
+    coverage: { gaps: [{ reason: 'deleted', records: 1 }] },
+  })
+})
+
 it('names a topic that cannot be read, and keeps the others', async () => {
   const failed = { status: 1, stderr: expect.stringContaining('missing could not be read') }
   expect(await run('browse', 'text,missing', '--newest', '1')).toMatchObject({

@@ -19,9 +19,9 @@ const format = z.enum(['jsonl', 'csv', 'raw'])
 const path = z.string().min(1).max(4_096)
 
 const exportedRows = z.object({
-  /** Only the positions in a topic set have a `topic`. */
+  /** Only the positions in a topic set have a `topic`. A record with another `timestampMs` has replaced the row, as in a recreated topic. */
   positions: z
-    .array(z.object({ topic: topicName.exactOptional(), partition, offset }))
+    .array(z.object({ topic: topicName.exactOptional(), partition, offset, timestampMs: z.number().optional() }))
     .min(1)
     .max(200_000)
     .readonly(),

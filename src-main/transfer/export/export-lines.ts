@@ -66,7 +66,12 @@ export function createExportTask(request: AnyExportRequest, { isWanted, rows }: 
     flushBytes: 1_048_576,
     createCollector(topic) {
       const writeLine = lineFormat.createWriter(topic)
-      const locate = (partition: number, { offset }: LogRecord) => ({ ...inTopic(topic.topic), partition, offset })
+      const locate = (partition: number, { offset, timestampMs }: LogRecord) => ({
+        ...inTopic(topic.topic),
+        partition,
+        offset,
+        timestampMs,
+      })
       const readSortKey = rows?.keepsOrder
         ? (partition: number, record: LogRecord) => rows.getSortKey(locate(partition, record))
         : undefined

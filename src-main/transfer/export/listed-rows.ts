@@ -35,7 +35,7 @@ export class ListedRows {
       (a, b) => compareTopicNames(a, b) || a.partition - b.partition || a.offset - b.offset,
     )
     const ranges: OffsetRange[] = []
-    for (const { offset, ...partition } of sorted) {
+    for (const { offset, timestampMs: _timestampMs, ...partition } of sorted) {
       const last = ranges.at(-1)
       if (last && toPartitionId(last) === toPartitionId(partition) && offset - last.toOffset <= skippedOffsetsMax)
         ranges[ranges.length - 1] = { ...last, toOffset: offset + 1 }
@@ -46,7 +46,9 @@ export class ListedRows {
 
   /** Returns false if the record is not one of the rows. */
   markFound(position: Position): boolean {
-    return this.#missing.delete(toPositionId(position))
+    const id = toPositionId(position)
+    const { timestampMs = position.timestampMs } = this.#missing.get(id) ?? {}
+    return timestampMs === position.timestampMs && this.#missing.delete(id)
   }
 
   /** Sort keys are compared as text, so they have a fixed width. */

@@ -38,12 +38,13 @@ export function useGridScrolling(messages: ListedMessages, order: RowOrder): Gri
   const { isByColumn: isSortedByColumn, isNewestFirst, sorting } = order
   const appliedQuery = useAppliedQuery(messages)
   const sourceId = isPaging ? pager.id : (scan?.id ?? 'live')
-  const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, appliedQuery, isNewestFirst)
+  const returnedRow = useReturnedRow(messages, sourceId)
+  const { opensAt, rememberSelected } = useOpeningRow(messages, { sourceId, query: appliedQuery, isNewestFirst, returnedRow })
   const isFiltered = appliedQuery !== ''
   const position = isSortedByColumn ? positionOfSortedRows : findPositionOfTimeOrderedRows(messages, opensAt, isFiltered)
   const { restoredAt, onTopRow } = useSavedScroll(messages, sourceId, isSortedByColumn)
   return {
-    gridKey: `${sourceId} ${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(sorting)}`,
+    gridKey: `${sourceId} ${returnedRow} ${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(sorting)}`,
     scrollProps: {
       ...position,
       ...createScrollHandlers(messages, isSortedByColumn),
@@ -81,11 +82,33 @@ function useAppliedQuery({ matching, unsubmittedText }: Messages): string {
   return useLastDefined(areRowsOutdated ? undefined : unsubmittedText) ?? ''
 }
 
+/** When a list with an open end is read again, its two parts arrive separately. Returns the inspected row's key once that row is back. */
+function useReturnedRow({ inspected, liveStart, lines, context, fields }: ListedMessages, sourceId: string): string | null {
+  const readingId = JSON.stringify([
+    sourceId,
+    fields,
+    'topic' in context ? [context.keyDecoder, context.valueDecoder] : context.decoders,
+  ])
+  const key = inspected === null || liveStart === null ? null : rowKey(inspected)
+  const [wait, setWait] = useState({ readingId, key: null as string | null, hasReturned: false })
+  if (wait.readingId !== readingId) setWait({ readingId, key, hasReturned: false })
+  else if (!wait.hasReturned && key !== null && wait.key === key && lines.some(line => lineKey(line) === key))
+    setWait({ ...wait, hasReturned: true })
+  return wait.hasReturned ? wait.key : null
+}
+
+interface OpeningFacts {
+  readonly sourceId: string
+  readonly query: string
+  readonly isNewestFirst: boolean
+  readonly returnedRow: string | null
+}
+
 /**
  * Decides where the list is scrolled to when it is mounted again, for example after sorting. It returns to the row that was
  * selected last, unless it now shows another source or the matches of another query.
  */
-function useOpeningRow(messages: ListedMessages, sourceId: string, query: string, isNewestFirst: boolean) {
+function useOpeningRow(messages: ListedMessages, { sourceId, query, isNewestFirst, returnedRow }: OpeningFacts) {
   const { context, lines, contextCount, pager, isPaging, live } = messages
   const [lastSelection, setLastSelection] = useState({ source: sourceId, query, row: null as string | null })
   const isFiltered = query !== ''
@@ -97,7 +120,7 @@ function useOpeningRow(messages: ListedMessages, sourceId: string, query: string
     isLive: live?.following.isFollowing === true,
     isFiltered,
     session: pager.session,
-    lastSelectedKey: isSameList ? lastSelection.row : null,
+    lastSelectedKey: (isSameList ? lastSelection.row : null) ?? returnedRow,
     opensAtNewestMatch: context.start.kind === 'newest' || (isFiltered && isNewestFirst),
   })
   return { opensAt, rememberSelected: (row: RecordRow) => setLastSelection({ source: sourceId, query, row: rowKey(row) }) }

@@ -47,8 +47,7 @@ class ListModel {
 
   readAgain(): void {
     this.catchUp()
-    const isReadFromNewest = this.range === 'newest' && !(this.#isSet && this.query !== '')
-    this.hasOpenEnd = this.isLive || (this.hasOpenEnd && !isReadFromNewest)
+    this.hasOpenEnd ||= this.isLive
   }
 
   choose(range: ListModel['range']): void {
@@ -234,3 +233,37 @@ for (const topics of [['single'], ['set-a', 'set-b', 'set-c']])
       })
     await Promise.all([admin.disconnect(), producer.disconnect()])
   })
+
+test('a new column or query keeps more new rows than a page or a search has, and the selected one', async ({ page, serve }) => {
+  const kafka = createTestKafka(serve.bootstrap)
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  await createTopics(admin, [{ topic: 'long', numPartitions: 1, replicationFactor: 1 }])
+  const send = (keys: readonly string[]) =>
+    producer.send({ topic: 'long', messages: keys.map(key => ({ key, value: 'teal', headers: { h0: 'x' } })) })
+  const findRow = (key: string) => keyCells(page).getByText(key, { exact: true })
+  await send(['stored'])
+  await openWorkbench(page, serve.workbench)
+  await showPage(page, '#/local/topic/long/messages')
+  await click(page, 'Live')
+  const status = page.getByRole('group', { name: 'Live tail' })
+  await expect(status.getByText('live', { exact: true })).toBeVisible()
+  await send(['needle'])
+  await findRow('needle').click()
+  await send(Array.from({ length: 1_500 }, (_, index) => `K-${index}`))
+  await expect(status).toContainText('1,501 received')
+  await expect(findRow('needle')).toBeInViewport()
+
+  await findRow('needle').click({ button: 'right' })
+  await page.getByRole('menuitem', { name: 'Add column', exact: true }).click()
+  await page.getByRole('menuitem', { name: 'header.h0' }).click()
+  await expect(messagesTable(page).getByRole('row', { selected: true }).locator('[data-column="field header:h0"]')).toHaveText(
+    'x',
+  )
+  for (const key of ['needle', 'stored']) await expect(findRow(key)).toBeInViewport()
+
+  await queryInput(page).fill('teal')
+  await queryInput(page).press('Enter')
+  await expect(page.getByRole('search')).toContainText('1,502 found')
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+})

@@ -71,3 +71,19 @@ it('takes the topics of a set, or only those with a match', () => {
   expect(slice(set).topics).toEqual(['orders', 'orders.DLT'])
   expect(slice(set, query, [{ topic: 'orders.DLT', partition: 0, offset: 1 }]).topics).toEqual(['orders.DLT'])
 })
+
+it('starts where a list was cleared, and says if it lacks the rows of Live', () => {
+  const openEnd = {
+    start: { topicId: null, offsets: [{ partition: 0, offset: 140 }] },
+    isCleared: true,
+    rows: [{ timestampMs: 7 }],
+  }
+  expect(toSliceOrigin(orders, query, null, openEnd)).toMatchObject({ span: { kind: 'offsets', first: 140 }, differences: [] })
+  expect(toSliceOrigin({ ...range, topics: { kind: 'all' }, decoders: [] }, null, null, openEnd)).toMatchObject({
+    span: { kind: 'times', fromMs: 7 },
+    differences: [expect.stringContaining('before the list was cleared')],
+  })
+  expect(toSliceOrigin({ ...orders, untilMs: 5 }, null, null, { ...openEnd, isCleared: false }).differences).toEqual([
+    expect.stringContaining('lacks the records that Live has added'),
+  ])
+})

@@ -15,6 +15,7 @@ import { describeUnlisted } from '../live/open-end.ts'
 import { LiveStatus } from '../live/live-status.tsx'
 import { SearchProgress } from '../scan/search-progress.tsx'
 import { isSearchComplete } from '../transfer/chosen-rows.ts'
+import { useListedResult } from '../transfer/use-listed-result.ts'
 import { TransferMenu } from '../transfer/transfer-menu.tsx'
 import type { Messages } from '../use-messages.ts'
 import type { Pager } from '../reading/use-session.ts'
@@ -35,9 +36,11 @@ interface MessagesFootProps {
 
 /** The footer below the table: the progress of reading or searching, and the copy, export and link buttons. */
 export function MessagesFoot({ messages, columns, selection, order, onCopyLink }: MessagesFootProps) {
-  const { context, reading, scan, live, rows, liveStart, openEnd } = messages
+  const { context, reading, scan, live, rows, openEnd } = messages
   const shownRows = useMemo(() => (order.isNewestFirst ? rows.toReversed() : rows), [rows, order.isNewestFirst])
-  const isWholeResult = liveStart !== null || (scan !== null && isSearchComplete(scan))
+  const result = useListedResult(messages, shownRows)
+  // Beside Live's controls, a search only needs room while it has more to do.
+  const showsSearch = scan?.request.filter && !reading.awaitsPlan && !(live !== null && isSearchComplete(scan))
   // Live rows are in arrival order, which the export of a range cannot reproduce, so it is sorted by time.
   const exportedTable = {
     sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst },
@@ -54,9 +57,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
         {selection.keys !== null && words.selected(selection.keys.size)}
       </span>
       {live === null && scan?.request.filter === null && <LoadedPages scan={scan} shownCount={rows.length} />}
-      {scan?.request.filter && !reading.awaitsPlan && (
-        <SearchProgress scan={scan} onWholeTopic={reading.plan ? undefined : expandToWholeTopic} />
-      )}
+      {showsSearch && <SearchProgress scan={scan} onWholeTopic={reading.plan ? undefined : expandToWholeTopic} />}
       {live !== null && <LiveStatus live={live} hasUnsubmittedQuery={Boolean(messages.unsubmittedText)} />}
       {live === null && messages.isPaging && <LoadedRange {...messages} isSorted={order.isByColumn} />}
       <div className={styles.footActions}>
@@ -69,10 +70,9 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
           }
         />
         <TransferMenu
-          context={context}
+          {...result}
           scanFilter={messages.rowFilter}
           selected={selection.records}
-          listed={isWholeResult ? shownRows : null}
           shown={shownRows}
           table={exportedTable}
         />
@@ -97,7 +97,11 @@ function LoadedRange({ isSorted, ...messages }: Messages & { readonly isSorted: 
   const countText = describeCount(messages, topicCount)
   const unloaded = listUnloadedPartitions(pager.window, pager.session.partitions)
   const unloadedText = unloaded.length > 0 && words.noneLoaded(partitionsText(unloaded))
-  const details = [unloadedText, !isSeek(context.start) && describeRange(pager), pager.isLoading && words.loading].filter(Boolean)
+  const details = [
+    unloadedText,
+    !isSeek(context.start) && messages.liveStart === null && describeRange(pager),
+    pager.isLoading && words.loading,
+  ].filter(Boolean)
   const detailsText = details.map(text => ` · ${text}`).join('')
   const tooltip = [countText + detailsText, orderText(pager.session, { isLive: false }), words.keptHint(rowsHeldMax)].join('\n')
   return (
@@ -117,7 +121,8 @@ function describeCount(messages: Messages, topicCount: RecordCount | undefined):
   const { pager, rows, loadedRows } = messages
   const total = countRecords(messages, topicCount)
   const totalText = (total.records ?? 0) > loadedRows.length ? recordsText(total) : null
-  const loadedText = isAllLoaded(pager) ? words.all(loadedRows.length) : words.loaded(loadedRows.length, totalText)
+  const loadedText =
+    isAllLoaded(pager) && messages.liveStart === null ? words.all(loadedRows.length) : words.loaded(loadedRows.length, totalText)
   return rows.length === loadedRows.length ? loadedText : `${words.shown(rows.length)} · ${loadedText}`
 }
 

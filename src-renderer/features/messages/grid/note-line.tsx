@@ -56,10 +56,12 @@ function StoredRowsNotes({ messages }: { readonly messages: Messages }) {
   const { connection } = context
   const zone = useTimeZone()
   if (reading.planFailure !== undefined) return null
+  // The open end starts before any open transaction, and reports it for as long as it lasts.
+  const isRelevant = (gap: Gap) => messages.liveStart === null || gap.reason !== 'open-transaction'
   if (activeSearch !== null)
     return (
       <>
-        <ScanNotes scan={activeSearch} />
+        <ScanNotes scan={activeSearch} isRelevant={isRelevant} />
         {'topic' in context && !activeSearch.isRunning && (
           <KeyRejection connection={connection} topic={context.topic} query={messages.searching.search.submitted?.text ?? ''} />
         )}
@@ -72,7 +74,7 @@ function StoredRowsNotes({ messages }: { readonly messages: Messages }) {
   const readAgain = () => reading.change({})
   return (
     <>
-      <CoverageNotice connection={connection} coverage={pager.coverage} onRetry={readAgain} />
+      <CoverageNotice connection={connection} coverage={{ gaps: pager.coverage.gaps.filter(isRelevant) }} onRetry={readAgain} />
       {pager.failure !== null && hasRows && <StaleBanner asOfMs={pager.asOfMs} failure={pager.failure} onRetry={pager.retry} />}
       <StartNote messages={messages} note={showsNote ? findSessionNote(pager, zone) : null} />
       {earlier?.isFull === true && earlier.pager?.window.atStart === false && (
@@ -125,7 +127,8 @@ export const QueryNotes = ({ explanation, matching, startAt, searching: { search
 const listPreviewGaps = ({ matching, loadedRows }: Messages): Gap[] =>
   matching.usesPreviews && loadedRows.some(hasTruncatedPreview) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
 
-function ScanNotes({ scan: { handle, state, request } }: { readonly scan: ScanResult }) {
+function ScanNotes({ scan, isRelevant }: { readonly scan: ScanResult; readonly isRelevant: (gap: Gap) => boolean }) {
+  const { handle, state, request } = scan
   const failure = describeScanFailure(state)
   // The pages that have not been loaded yet are no gap.
   const gaps = toScanCoverage(state).gaps.filter(
@@ -134,7 +137,11 @@ function ScanNotes({ scan: { handle, state, request } }: { readonly scan: ScanRe
   return (
     <>
       {failure !== null && <Banner tone="bad">{failure}</Banner>}
-      <CoverageNotice connection={request.connection} coverage={{ gaps }} onRetry={() => startScan(handle, request)} />
+      <CoverageNotice
+        connection={request.connection}
+        coverage={{ gaps: gaps.filter(isRelevant) }}
+        onRetry={() => startScan(handle, request)}
+      />
     </>
   )
 }

@@ -9,10 +9,10 @@ import { Name } from '../../../widgets/display/name.tsx'
 
 const busiestTopicsMax = 30
 
-/** A button for each muted topic, and for those to which Live has added the most rows. */
-export function LiveTopics({ messages: { openEnd, reading } }: { readonly messages: Messages }) {
+/** A button for each muted topic, and for those with the most rows once Live has been on. */
+export function LiveTopics({ messages: { loadedRows, liveStart, reading } }: { readonly messages: Messages }) {
   const { muted, setMuted } = reading
-  const counts = useMemo(() => countByTopic(openEnd.rows), [openEnd.rows])
+  const counts = useMemo(() => countByTopic(liveStart === null ? [] : loadedRows), [loadedRows, liveStart])
   const unmuted = [...counts].filter(([topic]) => !muted.includes(topic)).sort((a, b) => b[1] - a[1])
   // Sorting by the exact counts would keep moving the buttons under the pointer.
   const countDigits = (topic: string) => String(counts.get(topic) ?? 0).length
@@ -21,7 +21,7 @@ export function LiveTopics({ messages: { openEnd, reading } }: { readonly messag
   )
   if (topics.length === 0) return null
   return (
-    <div className={styles.liveTopics} role="group" aria-label="Topics with new records">
+    <div className={styles.liveTopics} role="group" aria-label="Topics of these rows">
       {topics.map(topic => {
         const isMuted = muted.includes(topic)
         return (

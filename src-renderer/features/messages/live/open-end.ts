@@ -24,6 +24,8 @@ export interface OpenEnd {
   readonly firstIndex: number
   /** How many matches have arrived, including the skipped ones. */
   readonly seenTotal: number
+  /** How many of them have come from the tail, and not from a backlog. */
+  readonly tailedTotal: number
   /** Each is dropped together with its next row. */
   readonly skips: readonly Skip[]
   /** From the first to the last record that has ever been skipped, in each partition. */
@@ -45,6 +47,7 @@ export const emptyOpenEnd: OpenEnd = {
   rows: [],
   firstIndex: 0,
   seenTotal: 0,
+  tailedTotal: 0,
   skips: [],
   thinnedRanges: [],
   droppedRanges: [],
@@ -77,6 +80,7 @@ export function withTailItem(end: OpenEnd, item: SetTailItem): OpenEnd {
         ...end,
         rows: applyTransactionOutcomes(end.rows, item.settled),
         thinnedRanges: extendRanges(end.thinnedRanges, item.skipped),
+        tailedTotal: end.tailedTotal + item.seen,
         heldBytes: item.heldBytes,
         coverage: item.coverage,
         explanation: item.explanation,

@@ -148,7 +148,7 @@ function useViewing(received: OpenEnd, { loader, isLive, isInspecting }: Viewing
   const onScreen = atPause ?? received
   const following: Following = {
     isFollowing: atSelection === null && atPause === null,
-    newCount: atSelection === null ? 0 : onScreen.seenTotal - atSelection.seenTotal,
+    newCount: atSelection === null ? 0 : onScreen.tailedTotal - atSelection.tailedTotal,
     leave: () => setView({ ...view, atSelection: atSelection ?? onScreen }),
     comeBack: () => setView({ ...view, atSelection: null }),
   }

@@ -69,6 +69,8 @@ export interface SessionLoader {
 export interface LoaderOptions extends SessionPagesOptions {
   /** Where the user was when they last viewed this range. Unless it is null, reading starts there instead of at the session's anchor. */
   readonly resumeAt?: ReadingPosition | null
+  /** Replaces the anchor of a session that reads backward, and so leaves out what has been added since. */
+  readonly endAt?: ReadingPosition | null
   readonly onChange: (state: LoaderState) => void
   readonly monotonicMs?: () => number
 }
@@ -153,16 +155,17 @@ class PagingLoader implements SessionLoader {
   }
 
   async #openAndRead(): Promise<void> {
-    const { resumeAt = null } = this.#options
+    const { resumeAt = null, endAt = null } = this.#options
     // Opening can fetch the first page in the same call. That page begins at the original anchor, so it is of no use when resuming.
-    const openedSession = await this.#pages.open({ withFirstPage: resumeAt === null })
-    const session = moveAnchor(openedSession, resumeAt)
+    const openedSession = await this.#pages.open({ withFirstPage: resumeAt === null && endAt === null })
+    const session: RecordSession =
+      endAt === null ? moveAnchor(openedSession, resumeAt) : { ...moveAnchor(openedSession, endAt), firstDirection: 'backward' }
     // Without rows, an open session changes nothing on screen, so this does not call `onChange`.
     this.#state = { ...this.#state, session, window: emptyWindow(session.anchor), failure: null }
     await this.#read(session.firstDirection)
     // The saved scroll position may be near the end, and can only be restored if the rows fill the screen.
     const { rows, atStart } = this.#state.window
-    if (resumeAt !== null && rows.length < shortPageRows && !atStart) await this.#read('backward')
+    if (resumeAt !== null && endAt === null && rows.length < shortPageRows && !atStart) await this.#read('backward')
   }
 
   /** Adds one page to the window, at its end or at its start. */

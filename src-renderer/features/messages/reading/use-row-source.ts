@@ -1,4 +1,4 @@
-import { useMemo } from 'react'
+import { useEffect, useMemo } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
 import { appendColumnPaths } from '../../../../src-main/contract/fields/column-path.ts'
@@ -13,13 +13,15 @@ import { useEarlierRecords } from './use-earlier-records.ts'
 import { useSession } from './use-session.ts'
 import { useReading } from './use-reading.ts'
 import { findTypedFilterText } from '../scan/search.ts'
-import { useScan, useSearch } from '../scan/use-search.ts'
+import { type ScanResult, useScan, useSearch } from '../scan/use-search.ts'
 import type { StartKind } from '../toolbar/start-choice.ts'
 import { useFieldHandle } from '../../../tab-state/tab-state.ts'
 import { scrollField } from '../grid/saved-scroll.ts'
 import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
 import { type ListSource, toListName } from './read-context.ts'
-import { pagesField } from '../scan/scan-runs.ts'
+import { pagesField, resumeScan } from '../scan/scan-runs.ts'
+import { isAtMatchLimit } from '../scan/scan-state.ts'
+import { liveRowsMax } from '../live/open-end.ts'
 import { pageRows } from './session-pages.ts'
 
 export type RowSource = ReturnType<typeof useRowSource>
@@ -64,7 +66,9 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   const pagerOptions = { fields, batchFacts: needsBatchMetadata, showControl: showControlRecords }
   const savedScroll = useFieldHandle(scrollField).get()
   const resumeAt = savedScroll?.listId === listId ? savedScroll.resumeAt : null
-  const pager = useSession(pagedTopic, { ...pagerOptions, side: 'from-start' }, chosenAtMs, resumeAt)
+  const keptEnds = pagedTopic?.start.kind === 'newest' ? listProps.list.liveStart?.offsets : undefined
+  const endAt = keptEnds ? { partitions: keptEnds.map(it => it.partition), cut: keptEnds.map(it => it.offset) } : null
+  const pager = useSession(pagedTopic, { ...pagerOptions, side: 'from-start' }, chosenAtMs, resumeAt, endAt)
   const earlier = useEarlierRecords(pagedTopic, pagerOptions, listProps.list)
 
   const { start: liveStart, failure } = useLiveStart(listProps, context, scan, pager)
@@ -73,6 +77,7 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
     { fields: appendColumnPaths(fields, searching.queryFields), batchFacts: needsBatchMetadata, filter: searching.filter },
   )
   const storedRows = useStoredRows(scan?.rows ?? pager.window.rows, liveStart, reading.muted)
+  useScanPastOpenEnd(scan, liveStart)
   const arrivedRows = live.shown.rows
   const loadedRows = useMemo(
     () => (arrivedRows.length === 0 ? storedRows : storedRows.concat(arrivedRows)),
@@ -100,6 +105,16 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
     unsubmittedText,
     listId,
   }
+}
+
+/** A scan from the newest record first finds the matches of the open end again. They must not use up its limit. */
+function useScanPastOpenEnd(scan: ScanResult | null, liveStart: LogEnds | null): void {
+  useEffect(() => {
+    if (liveStart === null || scan?.isNewestFirst !== true || !isAtMatchLimit(scan.state)) return
+    const storedCount = scan.rows.filter(createIsBefore(liveStart)).length
+    const repeatedCount = scan.rows.length - storedCount
+    if (repeatedCount > 0 && repeatedCount <= liveRowsMax && storedCount < (scan.request.hitsMax ?? 0)) resumeScan(scan.handle)
+  }, [scan, liveStart])
 }
 
 /** Leaves out the rows that belong to the open end, and those of muted topics. */

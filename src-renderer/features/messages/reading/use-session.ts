@@ -1,6 +1,7 @@
 // Hooks for the message list. A *session* is a reader in the main process, from which the list loads a topic's records page by page.
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { bridge, useLink } from '../../../bridge/bridge.ts'
+import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import type { ReadContext } from './read-context.ts'
 import type { ReadingPosition } from './row-window.ts'
 import { initialLoaderState, sessionLoader, type LoaderState, type SessionLoader } from './session-loader.ts'
@@ -20,14 +21,16 @@ export interface Pager extends LoaderState {
 
 /**
  * Opens a session for the topic and range in `context`, or none for null. A new session starts when `context`, `options` or `chosenAtMs`
- * changes by value. The first one starts at `resumeAt` if that is given.
+ * changes by value. The first one starts at `resumeAt` if that is given. `endAt` applies to each new session, but starts none.
  */
 export function useSession(
   context: ReadContext | null,
   options: SessionOptions,
   chosenAtMs: number,
   resumeAt: ReadingPosition | null,
+  endAt: ReadingPosition | null = null,
 ): Pager {
+  const latestEndAt = useLatestValue(endAt)
   const pendingResumeAt = useRef(resumeAt)
   // Counts how often this window has connected to the main process.
   const connectCount = useLink(state => state.generation)
@@ -55,12 +58,13 @@ export function useSession(
       context: sessionContext,
       ...sessionOptions,
       resumeAt: pendingResumeAt.current,
+      endAt: latestEndAt.current,
       onChange,
     })
     setLoader(newLoader)
     void newLoader.open()
     return () => newLoader.close()
-  }, [key, hasConnected])
+  }, [key, hasConnected, latestEndAt])
   // After a reconnect, repeats a load that failed because the main process was unreachable.
   useEffect(() => {
     if (loader?.state().failure?.code === 'DISCONNECTED') void loader.retry()

@@ -114,12 +114,16 @@ function MatchCount(messages: Messages) {
   const { rows: matchingRows, loadedRows, unsubmittedText } = messages
   const { scan } = messages.searching
   if (!isWholeQueryApplied(messages)) return null
+  // Live and muting make the list differ from the scan's own matches.
+  const differsFromScan = messages.liveStart !== null || messages.reading.muted.length > 0
+  if (unsubmittedText === '' && scan !== null && differsFromScan)
+    return <CountLabel count={countMatches({ rows: loadedRows })} unit={labels.found} detail="" />
   if (unsubmittedText === '') return scan !== null && renderScanCount(scan.state)
   if (!scan?.request.filter) return <CountLabel count={matchingRows.length} unit={labels.ofLoaded(loadedRows.length)} detail="" />
   return (
     <CountLabel
       count={countMatches({ rows: matchingRows })}
-      unit={labels.ofHits(countMatches(scan.state))}
+      unit={labels.ofHits(countMatches({ rows: loadedRows }))}
       detail={labels.hitsFor(filterText(scan.request.filter))}
     />
   )

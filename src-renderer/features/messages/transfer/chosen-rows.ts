@@ -4,13 +4,15 @@ import { inTopic } from '../../../../src-main/contract/topic-set.ts'
 import { rowKey, type RowPosition } from '../reading/row-window.ts'
 import { rowsKeptMax, type ScanRun } from '../scan/scan-state.ts'
 
+export type ListedRow = RowPosition & { readonly timestampMs?: number }
+
 /** Whether a search has covered its whole range, and has kept every match. */
 export const isSearchComplete = ({ request, state }: ScanRun): boolean =>
   request.filter !== null && state.phase.kind === 'ended' && state.remaining?.length === 0 && state.rows.length < rowsKeptMax
 
 /** Drops the rows' contents, which a request must not carry. */
-export const toExportedRows = (rows: readonly RowPosition[]): ExportedRows => ({
-  positions: rows.map(({ topic, partition, offset }) => ({ ...inTopic(topic), partition, offset })),
+export const toExportedRows = (rows: readonly ListedRow[]): ExportedRows => ({
+  positions: rows.map(({ topic, partition, offset, timestampMs }) => ({ ...inTopic(topic), partition, offset, timestampMs })),
   keepsOrder: true,
 })
 

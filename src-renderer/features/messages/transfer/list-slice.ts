@@ -1,4 +1,6 @@
 // Describes a list as a slice. What a slice cannot express is named, so that it never takes more records than the list without saying so.
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
 import type { TopicSet } from '../../../../src-main/contract/topic-set.ts'
 import { hasEndOffsets } from '../../../../src-main/shared/text/offset-text.ts'
 import { emptyDraft, filterToDraft, type ScanFilter, splitFilter } from '../../../common/query-box/query-draft.ts'
@@ -10,14 +12,24 @@ import { texts } from './texts.ts'
 
 const words = texts.slice
 
+export interface OpenEndFacts {
+  readonly start: LogEnds
+  /** Whether the list has only this open end. */
+  readonly isCleared: boolean
+  readonly rows: readonly Pick<RecordRow, 'timestampMs'>[]
+}
+
 /** `listed` are the rows on screen, if they are the whole result. */
 export function toSliceOrigin(
   context: ListContext,
   filter: ScanFilter | null,
   listed: readonly RowPosition[] | null,
+  openEnd?: OpenEndFacts,
 ): SliceOrigin {
   const topics = chooseTopics(context, listed ?? [])
-  const range = convertRange(context, filter)
+  const range = openEnd?.isCleared === true ? convertClearedRange(context, openEnd) : convertRange(context, filter)
+  const hasEnd = context.untilMs !== null || hasEndOffsets(context.start)
+  const omissions = hasEnd && (openEnd?.rows.length ?? 0) > 0 ? [words.droppedLiveRows] : []
   const decoding = convertDecoders(context, filter === null ? null : topics)
   return {
     topics,
@@ -25,7 +37,12 @@ export function toSliceOrigin(
     span: range.span,
     query: filter === null ? emptyDraft : filterToDraft(filter),
     decoders: decoding.decoders,
-    differences: [...range.differences, ...listDroppedFilters(filter).map(words.droppedFilter), ...decoding.differences],
+    differences: [
+      ...range.differences,
+      ...omissions,
+      ...listDroppedFilters(filter).map(words.droppedFilter),
+      ...decoding.differences,
+    ],
   }
 }
 
@@ -34,6 +51,20 @@ function chooseTopics(context: ListContext, rows: readonly RowPosition[]): Topic
   if (!('topics' in context)) return { kind: 'names', names: [context.topic] }
   const names = [...new Set(rows.flatMap(row => row.topic ?? []))].sort()
   return names.length === 0 ? context.topics : { kind: 'names', names }
+}
+
+/** A slice cannot start each topic at its own offsets, so that of a set starts at the time of its earliest row. */
+function convertClearedRange(context: ListContext, { start, rows }: OpenEndFacts): ReturnType<typeof convertRange> {
+  if ('topic' in context) {
+    const offsets = start.offsets.map(({ partition, offset }) => ({ partition, offset }))
+    const partitions = context.partitions ?? offsets.map(it => it.partition)
+    return {
+      ...convertRange({ ...context, partitions, start: { kind: 'offsets', offsets } }, null),
+      partitions: context.partitions,
+    }
+  }
+  const fromMs = rows.reduce((earliest, row) => Math.min(earliest, Math.max(0, row.timestampMs)), Date.now())
+  return { partitions: null, span: { kind: 'times', fromMs, untilMs: null }, differences: [words.clearedByTime] }
 }
 
 function convertRange(

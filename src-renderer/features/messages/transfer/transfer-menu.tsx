@@ -8,7 +8,7 @@ import { orderSelection, toExportedRows } from './chosen-rows.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
 import { type CopyOrigin, findListScope, type ListScope } from './copy-form.ts'
-import { toSliceOrigin } from './list-slice.ts'
+import { type OpenEndFacts, toSliceOrigin } from './list-slice.ts'
 import { openSliceOfList } from '../../../navigation/slice-origin.ts'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
@@ -23,13 +23,16 @@ interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
   readonly context: ListContext
   /** The loaded rows, from top to bottom. */
   readonly shown: readonly RowPosition[]
+  /** Whether the range has matches that are not among the `listed` rows. */
+  readonly isPartial?: boolean
+  readonly openEnd?: OpenEndFacts | undefined
   /** The list's columns and sort order, which an export can adopt. */
   readonly table: ShownTable
 }
 
 /** Exports messages to a file, imports them from one, copies them to a topic, and starts a slice of them. */
 export function TransferMenu(props: TransferMenuProps) {
-  const { context, scanFilter, selected, listed } = props
+  const { context, scanFilter, selected, listed, isPartial = false, openEnd } = props
   // Live would otherwise change the rows of a copy, and restart its preview, while the dialog is open.
   const [listedAtOpening, setListedAtOpening] = useState<typeof listed>(null)
   const [dialog, setDialog] = useState<'export' | 'import' | 'copy' | null>(null)
@@ -37,7 +40,7 @@ export function TransferMenu(props: TransferMenuProps) {
   const isSet = 'topics' in context
   const readOnlyReason = useReadOnlyReason(connection)
   const openCopy = () => {
-    setListedAtOpening(listed)
+    setListedAtOpening(isPartial && !openEnd?.isCleared ? null : listed)
     setDialog('copy')
   }
   const singleTopicEntries = [
@@ -47,7 +50,10 @@ export function TransferMenu(props: TransferMenuProps) {
   const entries = [
     { label: texts.transfer.export, run: () => setDialog('export') },
     ...(isSet ? [] : singleTopicEntries),
-    { label: texts.slice.take, run: () => openSliceOfList(connection, toSliceOrigin(context, scanFilter, listed)) },
+    {
+      label: texts.slice.take,
+      run: () => openSliceOfList(connection, toSliceOrigin(context, scanFilter, isPartial ? null : listed, openEnd)),
+    },
   ]
   return (
     <>
@@ -82,7 +88,8 @@ interface ExportDialogProps extends TransferMenuProps {
 type ExportScope = ListScope | 'selected-rows' | 'listed-rows'
 
 /** Asks which messages to export. */
-function ExportDialog({ context, scanFilter, selected, listed, shown, table, onClose }: ExportDialogProps) {
+function ExportDialog(props: ExportDialogProps) {
+  const { context, scanFilter, selected, listed, shown, isPartial, openEnd, table, onClose } = props
   // Live keeps changing the list, but the file must have the rows that the dialog has counted.
   const [{ selectedRows, listedRows }] = useState(() => ({
     selectedRows: selected.length === 0 ? undefined : orderSelection(selected, shown),
@@ -90,7 +97,9 @@ function ExportDialog({ context, scanFilter, selected, listed, shown, table, onC
   }))
   const [scope, setScope] = useState<ExportScope>(() => {
     if (selectedRows !== undefined) return 'selected-rows'
-    return listedRows === undefined ? findListScope({ context, scanFilter }) : 'listed-rows'
+    // A search that has paused may have further matches, which the listed rows would leave out.
+    const isSearchUnfinished = scanFilter !== null && isPartial === true && !openEnd?.isCleared
+    return listedRows === undefined || isSearchUnfinished ? findListScope({ context, scanFilter }) : 'listed-rows'
   })
   const request =
     scope === 'selected-rows' || scope === 'listed-rows'
