@@ -72,9 +72,9 @@ function splitByPart(records: readonly (readonly [offset: string, parts: Rows])[
   return results
 }
 
-/** Cuts the parts out of the text, because parsing would round long numbers. The schemas were added after 0.4.0. */
+/** Cuts the parts out of the text, because parsing would round long numbers. The schemas were added after 0.4.0, and `poison` after 0.6.0. */
 const jsonLinePattern =
-  /"offset":(?<offset>\d+),.*?"key":(?<key>.*?),"value":(?<value>.*),"headers":(?<headers>.*?)(?:,"(?:schema|keySchema)":\{.*)?\}$/gm
+  /"offset":(?<offset>\d+),.*?"key":(?<key>.*?),"value":(?<value>.*),"headers":(?<headers>.*?)(?:,"poison":".*?")?(?:,"(?:schema|keySchema)":\{.*)?\}$/gm
 const csvCell = '"(?:[^"]|"")*"|[^,\\n]*'
 const csvLinePattern = new RegExp(`^0,(?<offset>\\d+),[^,]*,(?<key>${csvCell}),(?<value>${csvCell}),(?<headers>.*)$`, 'gm')
 
