@@ -39,6 +39,8 @@ export interface MessagesShown {
   readonly typed?: string
   /** From earlier releases: the submitted search. */
   readonly search?: string
+  /** The record from which a search of several topics has started, as `topic:partition:offset`. */
+  readonly origin?: string
   /** The filters that were chosen among the top values of fields, as JSON. */
   readonly where?: string
   /** `'on'` or `'off'`. By default, Live is on only for the start `live`. */
@@ -203,6 +205,7 @@ const messagesTextFields = [
   'filter',
   'typed',
   'search',
+  'origin',
   'where',
   'live',
   'muted',

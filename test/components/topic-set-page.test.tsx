@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import { create } from 'zustand'
 import type { ScanProgress } from '../../src-main/contract/views/search.ts'
 import { createGap } from '../../src-main/shared/gaps.ts'
+import { listPlanGaps } from '../../src-main/shared/plan-gaps.ts'
 import { MessagesView } from '../../src-renderer/features/messages/messages-view.tsx'
 import { saveUiState } from '../../src-renderer/preferences/preferences.ts'
 import { discardState, TabScopeContext } from '../../src-renderer/tab-state/tab-state.ts'
@@ -33,7 +34,12 @@ const progress: ScanProgress = {
 
 async function startSearch() {
   const useMounted = create(() => ({ isMounted: true }))
-  const link = { connection: 'staging', topics: { kind: 'all' }, at: undefined, shown: { query: 'A-1' } } as const
+  const link = {
+    connection: 'staging',
+    topics: { kind: 'all' },
+    at: undefined,
+    shown: { query: 'A-1', origin: 'orders:0:3' },
+  } as const
   const Page = () => useMounted().isMounted && <MessagesView {...link} withInspector={list => list} />
   const rendered = await renderComponent(
     <TabScopeContext value={scope}>
@@ -43,7 +49,6 @@ async function startSearch() {
       'topics.watch': [],
       'saved.watch': [],
       'topicSet.scan': [],
-      'topicSet.plan': { fromMs, periodMs: 3_600_000, rest: { records: 5_000, bytes: 2 ** 30 } },
       'topicSet.histogram': { fromMs, toMs: fromMs, bucketMs: 1, counts: [], total: 0, missing: [] },
     },
     { connections: [{ ...localConnection, id: 'staging' }] },
@@ -52,19 +57,53 @@ async function startSearch() {
   return { ...rendered, setMounted: (isMounted: boolean) => act(() => useMounted.setState({ isMounted })) }
 }
 
-it('searches only the planned period until the user requests the rest, with the chosen decoders', async () => {
+const rest = { topic: 'clicks', partition: 0, fromOffset: 0, toOffset: 5_000 }
+const plan = { partial: { topics: ['clicks'], records: 5_000, bytes: 1e9 }, late: null, plannedBytes: 1, aroundMs: [fromMs] }
+const plannedEnd = {
+  ...progress,
+  kind: 'done',
+  reason: 'range-done',
+  message: null,
+  remaining: [rest],
+  offsetsTotal: 5_010,
+  offsetsDone: 10,
+  scanned: 10,
+  plan,
+  coverage: { gaps: listPlanGaps(plan) },
+} as const
+
+it('names the topics that it has read in part, and adds the matches of the rest on request', async () => {
   const { bridge, user } = await startSearch()
-  await screen.findByText(/covers the last 1 h.*5,000 older records \(about 1/)
-  await user.click(screen.getByRole('button', { name: 'Search all records' }))
-  await waitFor(() =>
-    expect(bridge.inputs('topicSet.scan').map(it => it.start)).toMatchObject([
-      { kind: 'time', timestampMs: fromMs },
-      { kind: 'oldest' },
-    ]),
-  )
+  expect(bridge.inputs('topicSet.scan')).toMatchObject([{ plan: {}, origin: { topic: 'orders', partition: 0, offset: 3 } }])
+  bridge.emit('topicSet.scan', { kind: 'hits', rows: [match] })
+  bridge.emit('topicSet.scan', plannedEnd)
+  await screen.findByText(/^clicks was searched only in part, which leaves out up to 5,000 records \(about 1/)
+  expect(screen.queryByRole('button', { name: 'Search newer records' })).toBeNull()
+  await user.click(screen.getByRole('button', { name: 'Search the rest' }))
+  await waitFor(() => expect(bridge.inputs('topicSet.scan')[1]).toMatchObject({ ranges: [rest], plan: { extent: 'range' } }))
+  bridge.emit('topicSet.scan', { kind: 'hits', rows: [{ ...match, topic: 'clicks' }] })
+  bridge.emit('topicSet.scan', { ...plannedEnd, remaining: [], plan: { ...plan, partial: null }, coverage: { gaps: [] } })
+  await screen.findByText('2 matches in 2 topics.')
+  expect(screen.queryByText(/searched only in part/)).toBeNull()
+})
+
+it('claims no more than it has searched, and reads the same parts for a narrower query', async () => {
+  const { bridge, user } = await startSearch()
+  bridge.emit('topicSet.scan', plannedEnd)
+  await screen.findByText('No matches in the records that were searched')
+  const box = screen.getAllByRole('combobox')[0] as HTMLElement
+  await user.type(box, ' paid{Enter}')
+  await waitFor(() => expect(bridge.inputs('topicSet.scan')[1]).toMatchObject({ plan: { aroundMs: [fromMs] }, origin: {} }))
+  await user.clear(box)
+  await user.type(box, 'B-2{Enter}')
+  await waitFor(() => expect(bridge.inputs('topicSet.scan').at(-1)).toMatchObject({ plan: { aroundMs: [] }, origin: undefined }))
+})
+
+it('searches again with a changed decoder', async () => {
+  const { bridge } = await startSearch()
   act(() => saveUiState('decoders.staging.orders', '{"key":"auto","value":"hex"}'))
   await waitFor(() =>
-    expect(bridge.inputs('topicSet.scan')[2]?.decoders).toEqual([{ topic: 'orders', keyDecoder: 'auto', valueDecoder: 'hex' }]),
+    expect(bridge.inputs('topicSet.scan')[1]?.decoders).toEqual([{ topic: 'orders', keyDecoder: 'auto', valueDecoder: 'hex' }]),
   )
 })
 
@@ -97,7 +136,7 @@ it('continues a search while its page is unmounted, and cancels it with its tab'
   bridge.emit('topicSet.scan', { kind: 'hits', rows: [match] })
   setMounted(true)
   await screen.findByText('1 match in 1 topic so far.')
-  expect([bridge.inputs('topicSet.plan').length, bridge.inputs('topicSet.scan').length]).toEqual([1, 1])
+  expect(bridge.inputs('topicSet.scan')).toHaveLength(1)
   setMounted(false)
   discardState((_, entry) => entry.isSaved)
   await waitFor(() => expect(bridge.isRunning('topicSet.scan')).toBe(false))

@@ -30,7 +30,6 @@ import type { Workbench } from '../workbench.ts'
 import { getWorkerPool, streamWithinLimit } from '../worker-pool.ts'
 import { RunningCopies } from './running-copies.ts'
 import { countNewInTopicSet } from '../../records/topic-set/count-new.ts'
-import { planSearch, searchEverything } from '../../records/topic-set/search-plan.ts'
 import { computeSetHistogram } from '../../records/topic-set/set-histogram.ts'
 
 type RecordSearchHandlers = Pick<
@@ -56,6 +55,9 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
   const { dedicatedWorkers: workers, scanOptions } = getWorkerPool(workbench)
   const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
   const histograms = createHistogramCache(Date.now)
+  // Reading from this computer downloads nothing.
+  const withUsefulPlan = <Request extends ParsedOf<'topicSet.scan' | 'topicSet.stats'>>(request: Request): Request =>
+    request.plan?.bytesMax !== undefined || isRemote(workbench, request.connection) ? request : { ...request, plan: undefined }
   return {
     'records.scan': (request, context) =>
       streamWithinLimit(acquireJobSlot, () => streamScan(workers, 'records.scan', request, scanOptions(request, context))),
@@ -66,15 +68,9 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
     'records.countNew': (request, { signal }) =>
       countNewRecords(request, { client: monitors.of(request.connection).polling, signal }),
     'topicSet.scan': (request, { signal }) =>
-      streamWithinLimit(acquireJobSlot, () => streamScan(workers, 'topicSet.scan', request, { signal })),
+      streamWithinLimit(acquireJobSlot, () => streamScan(workers, 'topicSet.scan', withUsefulPlan(request), { signal })),
     'topicSet.histogram': (request, { signal }) =>
       computeSetHistogram(request, { client: monitors.of(request.connection).histogramClient, signal }, histograms),
-    async 'topicSet.plan'({ connection, topics }, { signal }) {
-      workers.prepare()
-      return isRemote(workbench, connection)
-        ? await planSearch(topics, { client: workbench.clusters.client(connection), signal })
-        : searchEverything
-    },
     'topicSet.countNew': (request, { signal }) =>
       countNewInTopicSet(request, { client: monitors.of(request.connection).polling, signal }),
 
@@ -85,7 +81,9 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
         workers.stream('records.stats', () => request, { ...scanOptions(request, context), ...oneItemAtATime }),
       ),
     'topicSet.stats': (request, { signal }) =>
-      streamWithinLimit(acquireJobSlot, () => workers.stream('topicSet.stats', () => request, { signal, ...oneItemAtATime })),
+      streamWithinLimit(acquireJobSlot, () =>
+        workers.stream('topicSet.stats', () => withUsefulPlan(request), { signal, ...oneItemAtATime }),
+      ),
     'topicSet.export': createExportHandler('topicSet.export', workbench, acquireJobSlot),
     'records.compare': (request, { signal }) =>
       streamWithinLimit(acquireJobSlot, () => workers.stream('records.compare', () => request, { signal, ...oneItemAtATime })),

@@ -166,20 +166,22 @@ function toTopicSet(names: readonly string[], pattern = '.*'): TopicSet {
 }
 
 async function searchTopics(cluster: ClusterApi, topics: TopicSet, request: RecordsRequest): Promise<ToolResult> {
-  const { given, count } = request
-  // Like the UI, a search of a large remote cluster covers only a recent period, unless it has a range of its own.
-  const isUnbounded = request.wantsNewest && given.until === undefined && request.selection.filter !== null
-  const plannedFromMs = isUnbounded ? (await cluster.call('topicSet.plan', { topics })).fromMs : null
-  const selection =
-    plannedFromMs === null
-      ? request.selection
-      : { ...request.selection, start: { kind: 'time', timestampMs: plannedFromMs } as const }
-  const wantsNewest = request.wantsNewest && plannedFromMs === null
+  const { given, count, selection, wantsNewest } = request
+  // A search with a range of its own reads all of that range.
+  const isUnbounded = wantsNewest && given.until === undefined && selection.filter !== null
   const start = wantsNewest ? ({ kind: 'newest' } as const) : selection.start
   const hits: RecordRow[] = []
   const outcome = await cluster.run(
     'topicSet.scan',
-    { topics, start, untilMs: selection.untilMs, filter: selection.filter, isolation: 'read-uncommitted', hitsMax: count },
+    {
+      topics,
+      start,
+      untilMs: selection.untilMs,
+      filter: selection.filter,
+      isolation: 'read-uncommitted',
+      hitsMax: count,
+      ...(isUnbounded && { plan: {} }),
+    },
     { onItem: item => item.kind === 'hits' && hits.push(...item.rows) },
   )
   if (outcome.kind !== 'done') throw new CommandFailure('the search was interrupted')
@@ -187,11 +189,6 @@ async function searchTopics(cluster: ClusterApi, topics: TopicSet, request: Reco
   if (outcome.topicCount === 0 && topics.kind === 'pattern')
     throw new CommandFailure(`no topic matches ${topics.pattern}; a pattern must match the whole name, as in orders.*`)
   const warnings = [
-    ...(plannedFromMs === null
-      ? []
-      : [
-          `records before ${formatRecordTimestamp(plannedFromMs)} were not searched, because the topics are large: give \`from\` for them`,
-        ]),
     ...listGaps(outcome.coverage),
     ...(outcome.message === null ? [] : [outcome.message]),
     ...listHintMessages(outcome.explanation),
@@ -206,7 +203,7 @@ async function searchTopics(cluster: ClusterApi, topics: TopicSet, request: Reco
       topicsSearched: outcome.topicCount,
       recordsSearched: outcome.scanned,
       note: `${dataNote}. For a whole record and its headers, give its topic, partition and offset`,
-      mayHaveMore: outcome.reason !== 'range-done' || hits.length > count,
+      mayHaveMore: outcome.reason !== 'range-done' || outcome.remaining.length > 0 || hits.length > count,
       ...(outcome.undecodable > 0 && { recordsNotChecked: outcome.undecodable, firstProblem: outcome.firstProblem }),
       coverage: { gaps },
       ...summarizeExplanation(outcome.explanation),

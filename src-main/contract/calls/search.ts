@@ -113,6 +113,20 @@ const logEnds = z.object({
   offsets: z.array(z.object({ partition, offset })).max(100_000).readonly(),
 })
 
+export const aroundTimesMax = 16
+
+/** Keeps a search within a download budget. What it leaves out becomes a gap. */
+export const searchPlan = z.object({
+  /** `range` has no budget, but still stops a few minutes past `untilMs`. `log` reads to the end of the log. */
+  extent: z.enum(['budget', 'range', 'log']).default('budget'),
+  /** For all topics together. By default, each topic has a budget of its own. */
+  bytesMax: z.number().int().min(1).optional(),
+  /** Large topics are read around these times, and around those of the first matches. */
+  aroundMs: z.array(timestampMs).max(aroundTimesMax).readonly().default([]),
+})
+
+export type PlanRequest = z.output<typeof searchPlan>
+
 /** Reads all records of a range, until the range is finished, `hitsMax` are found, or it is cancelled. */
 export const scanRecords = onTopic.extend({
   ...readOptions,
@@ -154,6 +168,7 @@ export const fieldStats = scanRecords
     latest: z.boolean().optional(),
     /** How many of the most frequent values, and how many groups, to return. */
     top: z.number().int().min(1).max(1_000).default(20),
+    plan: internalField(searchPlan),
   })
 
 /** The further options of the `browse` command. */

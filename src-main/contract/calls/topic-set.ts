@@ -1,9 +1,9 @@
 // The calls of Messages for several topics. Each returns what its counterpart for one topic does, with a `topic` in rows, ranges and gaps.
 import { z } from 'zod'
-import type { Histogram, NewRecords, ScanItem, SetTailItem, SearchPlan } from '../views/search.ts'
+import type { Histogram, NewRecords, ScanItem, SetTailItem } from '../views/search.ts'
 import { call, offset, onConnection, partition, stream, topicName } from './common.ts'
 import { decoder, start } from './records.ts'
-import { fieldStats, filter, histogram, scanRecords, tailRecords, topicSet, topicsMax } from './search.ts'
+import { fieldStats, filter, histogram, scanRecords, searchPlan, tailRecords, topicSet, topicsMax } from './search.ts'
 import { exportInput } from './transfer.ts'
 import { viewOrder } from './view-layout.ts'
 import type { FieldStats } from '../views/stats.ts'
@@ -48,6 +48,10 @@ const scanTopicSet = topicSetSelection.extend({
     .nullable()
     .default(null),
   after: logEnds.optional(),
+  /** The app ignores it for a cluster on this computer, unless it has `bytesMax`. */
+  plan: searchPlan.optional(),
+  /** The record that the search started from. If it matches, it is the first hit, and the plan reads around it. */
+  origin: z.object({ topic: topicName, partition, offset }).optional(),
 })
 
 const countNew = topicSetSelection.omit({ decoders: true, filter: true }).extend({ after: logEnds })
@@ -83,7 +87,7 @@ const tailTopicSet = onTopicSet.extend({
 })
 
 const statsOfSet = topicSetSelection.extend(
-  fieldStats.pick({ field: true, newest: true, by: true, latest: true, top: true }).shape,
+  fieldStats.pick({ field: true, newest: true, by: true, latest: true, top: true, plan: true }).shape,
 )
 
 const exportOfSet = topicSetSelection.extend({
@@ -109,11 +113,6 @@ export const topicSetCalls = {
   'topicSet.scan': stream<ScanItem>()(scanTopicSet, { writes: false, internal: true, transports: ['ui', 'mcp'] }),
   /** It can take thousands of offset lookups, so poll it rarely. */
   'topicSet.histogram': call<Histogram>()(setHistogram, { writes: false, internal: true }),
-  'topicSet.plan': call<SearchPlan>()(onConnection.extend({ topics: topicSet }), {
-    writes: false,
-    internal: true,
-    transports: ['ui', 'mcp'],
-  }),
   'topicSet.stats': stream<FieldStats>()(statsOfSet, { writes: false, internal: true, transports: ['ui', 'cli'] }),
   /** `columns` get `[topic]` as their first, unless they have it. */
   'topicSet.export': stream<ExportProgress>()(exportOfSet, { writes: false, internal: true }),

@@ -63,6 +63,11 @@ export interface ScanProgress extends Explained {
    * otherwise wait for the largest topic. Each report replaces those of the previous one, and they lie within `remaining`.
    */
   readonly earlyRows?: readonly RecordRow[]
+  /**
+   * What a plan leaves out is part of `remaining` and `coverage` too.
+   * @internal
+   */
+  readonly plan?: PlanReport
   /** The number of offsets in all ranges. The scan's progress is `offsetsDone / offsetsTotal`. */
   readonly offsetsTotal: number
   readonly offsetsDone: number
@@ -87,13 +92,25 @@ export interface LogEnds {
   readonly offsets: readonly (PartitionInSet & { readonly offset: number; readonly topicId?: string | null })[]
 }
 
-/** Where a search of a `TopicSet` starts unless the user chooses a range. All fields are null if it covers everything. */
-export interface SearchPlan {
-  readonly fromMs: number | null
-  /** The round duration from `fromMs` until now. */
-  readonly periodMs: number | null
-  /** What lies before `fromMs`. `records` counts offsets. `bytes` is an estimate, and null if the brokers report no sizes. */
-  readonly rest: { readonly records: number; readonly bytes: number | null } | null
+/** What a planned search does not read. */
+export interface PlanReport {
+  /** The rest of the topics that exceed their budget. */
+  readonly partial: LeftOut | null
+  /** What follows a few minutes after the time range. */
+  readonly late: LeftOut | null
+  /** The estimated size of what it does read. Null if the brokers report no sizes. */
+  readonly plannedBytes: number | null
+  /** The times around which large topics are read. */
+  readonly aroundMs: readonly number[]
+}
+
+export interface LeftOut {
+  /** The one with the most bytes first. */
+  readonly topics: readonly string[]
+  /** Counts offsets. */
+  readonly records: number
+  /** An estimate, or null if the brokers report no sizes. */
+  readonly bytes: number | null
 }
 
 /** What has been produced since a scan. The counts are of offsets, so they include markers, and aborted or compacted records. */

@@ -33,6 +33,7 @@ import {
   selectSingleTopic,
   TopicPass,
 } from '../topic-set/topic-pass.ts'
+import { planSearch } from '../topic-set/search-plan.ts'
 import { selectTopics, type TopicSetSelection, type TopicSetSource } from '../topic-set/selected-topics.ts'
 
 interface BrowseOptions extends PassContext {
@@ -82,11 +83,12 @@ export async function browseRecords<Output extends { readonly earliestMs: number
   const { signal } = request
   const { start, newest = null, filter = null } = request.selection
   const topics = await failIfInterrupted('createDecoding' in request ? selectSet(request) : selectTopic(request), signal)
+  const plan = await failIfInterrupted(planSearch(topics, request), signal)
   request.onSelected?.(topics)
   const onClose = newest === null && 'onTopicEnd' in request ? request.onTopicEnd : undefined
   const openScan = <TaskOutput>(task: ScanTask<TaskOutput>) => {
-    const pass = new TopicPass(topics, task, { ...request, onClose })
-    const offsetCount = countOffsets(pass.ranges)
+    const pass = new TopicPass(topics, task, { ...request, onClose, plan })
+    const offsetCount = countOffsets(pass.plannedRanges)
     return { pass, signal, reportProgress: () => request.onProgress?.(pass.scanned, offsetCount) }
   }
   // Timestamps need not ascend, so a record after the start offset can be older than the start time.

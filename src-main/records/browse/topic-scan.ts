@@ -5,6 +5,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { OutputClosed } from '../../base/process/output-closed.ts'
 import type { OpenTopic } from '../scan-workers/scan-task.ts'
 import type { SearchPosition } from '../search/search-rounds.ts'
+import { groupRangesForFetch } from '../search/record-selection.ts'
 import { findNewestMatches } from '../search/newest.ts'
 import { type PassListener, searchInRounds, type TopicPass } from '../topic-set/topic-pass.ts'
 import { compareTopicNames, inTopic } from '../../contract/topic-set.ts'
@@ -72,8 +73,15 @@ export async function scanTopicForNewest(scan: NewestScan, count: number): Promi
     return match
   }
   try {
-    const newestFirst = await pass.withWorkers(() => findNewestMatches(source, count, toMatch))
-    await deliver(newestFirst.reverse().map(toFoundRecord))
+    const results: NewestMatch[][] = []
+    await pass.withWorkers(async () => {
+      for (let stage = await pass.takeStage(); stage !== undefined; stage = await pass.takeStage())
+        for (const ranges of groupRangesForFetch(stage))
+          results.push(await findNewestMatches({ ...source, ranges }, count, toMatch))
+    })
+    // A single partition is in offset order, which merging would lose.
+    const oldestFirst = results.length === 1 ? results.flat().reverse() : trimToNewest(results.flat(), count)
+    await deliver(oldestFirst.map(toFoundRecord))
     return { isInterrupted: false }
   } catch (error) {
     if (!isInterruption(error, scan.signal)) throw error

@@ -11,7 +11,6 @@ import { BatchCache, type FetchRequest, type SendFetch, withFetch } from './cach
  * In the main process, the histogram and monitoring share one counter. The histogram's lower limit keeps it from starving monitoring.
  */
 const limitBytes = { histogram: 2_500_000, monitoring: 3_500_000, worker: 1_500_000 }
-export const topicBudgetBytes = limitBytes.monitoring + limitBytes.worker
 type Purpose = keyof typeof limitBytes
 const periodMs = 600_000
 /** A broker returns the first batch even if it exceeds `maxBytes`, so any response may be this large: about `message.max.bytes`. */

@@ -49,19 +49,25 @@ export interface StartOffsetsRequest {
   readonly untilMs?: number | null
   /** Whether the caller can afford to read to the end of a partition to find late records of a time range. */
   readonly isThorough?: boolean
+  /** Includes every offset after a time range, for a caller that decides itself where to stop. */
+  readonly includesLaterOffsets?: boolean
   readonly signal: AbortSignal
 }
 
 /** Finds the offset at which reading starts in each partition (ListOffsets). Throws if the lookup fails for all of them. */
 export async function resolveStart(client: KafkaClient, request: StartOffsetsRequest): Promise<StartOffsets> {
-  const { start, untilMs = null, isThorough = false } = request
+  const { start, untilMs = null, isThorough = false, includesLaterOffsets = false } = request
   const fromMs = start.kind === 'time' ? start.timestampMs : null
   if (fromMs !== null && untilMs !== null && fromMs >= untilMs) throw badInput('the end of the time range is before its start')
   const boundsRequest: BoundsRequest = { ...request, fromMs, untilMs }
   // Each entry of `bounds` has the start and end offset of a partition (`log`), and the offsets at which the time range starts and ends.
   const { bounds, held, unreadable } = await lookUpLogBounds(client, boundsRequest)
   // `ranges` are the offsets to read. They extend beyond the end of the time range, to find late records.
-  const { ranges: timeRanges, unorderedNote, cutNote } = await planTimeRange(client, { ...boundsRequest, isThorough }, bounds)
+  const {
+    ranges: timeRanges,
+    unorderedNote,
+    cutNote,
+  } = await planTimeRange(client, { ...boundsRequest, isThorough, includesLaterOffsets }, bounds)
   const ranges = applyEndOffsets(timeRanges, request)
   const narrowedBounds = bounds.map(it => ({ ...it, log: narrowToRange(it.log, ranges.get(it.log.partition)) }))
 

@@ -12,6 +12,7 @@ import { lateOffsets, lateOffsetsOfAll } from './time-range.ts'
 interface TimeRangeRequest extends BoundsRequest {
   /** Whether the caller can afford to read remainders. */
   readonly isThorough: boolean
+  readonly includesLaterOffsets: boolean
 }
 
 interface TimeRangePlan {
@@ -30,7 +31,7 @@ export async function planTimeRange(
 ): Promise<TimeRangePlan> {
   const { fromMs, untilMs, isThorough } = request
   if (untilMs === null) return { ranges: new Map(), unorderedNote: null, cutNote: null }
-  const margin = lateOffsets(bounds.length)
+  const margin = request.includesLaterOffsets ? Number.POSITIVE_INFINITY : lateOffsets(bounds.length)
   const ranges = new Map(bounds.map(it => [it.log.partition, toOffsetRange(it, { hasStartTime: fromMs !== null, margin })]))
   const remainders = listRemainders(bounds, ranges)
   // If the remainders are short, a thorough caller assumes that all of them have late records, instead of relying on a sample.

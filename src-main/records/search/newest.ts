@@ -18,7 +18,7 @@ interface SearchableRanges<Topic> {
   /** At most one range per partition. */
   readonly ranges: readonly OffsetRange[]
   readMatches(windows: readonly SearchWindow[], listener: MatchListener<Topic>): Promise<void>
-  listFailedTopics?(): readonly (string | undefined)[]
+  listStoppedTopics?(): readonly (string | undefined)[]
 }
 
 /** Searches backward for the newest `count` matches, and returns them newest first. `toMatch` returns undefined to ignore a record. */
@@ -40,7 +40,7 @@ export async function findNewestMatches<Match extends SearchPosition, Topic exte
         if (match !== undefined) rounds.found(match)
       },
     })
-    for (const topic of source.listFailedTopics?.() ?? []) rounds.noteFailure(topic)
+    for (const topic of source.listStoppedTopics?.() ?? []) rounds.noteFailure(topic)
     settledMatches.push(rounds.settled())
   }
   return settledMatches.flat()

@@ -7,6 +7,7 @@ import type { DamageSummary, ScanEnd, ScanItem, ScanProgress } from '../../contr
 import { createGap, findLastingGaps, toCoverage } from '../../shared/gaps.ts'
 import { fullCoverage, isFailedRead } from '../../contract/coverage.ts'
 import { mergeExplanations, noExplanation } from '../../shared/query/explanation.ts'
+import { countLeftOut, withoutPlanGaps } from '../../shared/plan-gaps.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { toPartitionId } from '../../contract/topic-set.ts'
 
@@ -50,9 +51,9 @@ export function createDoneItem(progress: Progress, reason: ScanEnd, message: str
   const failedPartitions = new Set(
     coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions.map(partition => toPartitionId({ ...gap, partition }))),
   )
-  // A partition whose read has failed already has a gap, so it is not counted again.
+  // A partition whose read has failed already has a gap, so it is not counted again. The same goes for what a plan has left out.
   const unreadRanges = remaining.filter(range => !failedPartitions.has(toPartitionId(range)))
-  const unreadCount = countOffsets(unreadRanges)
+  const unreadCount = Math.max(0, countOffsets(unreadRanges) - countLeftOut(progress.plan))
   const notSearchedText = `up to ${plural(unreadCount, 'record has', 'records have')} not been searched`
   const detail =
     reason === 'hits-reached' ? `the search has reached its limit of matches, so ${notSearchedText}` : notSearchedText
@@ -86,7 +87,8 @@ export function createResumableScan<Request extends ParsedScan>(request: Request
       // A new worker is starting, so everything that has been reported so far is from earlier workers.
       earlier = latest
       if (earlier === undefined) return request
-      return { ...request, ranges: [...earlier.remaining], hitsMax: Math.max(1, request.hitsMax - earlier.matched) }
+      const plan = 'plan' in request && request.plan && { plan: { ...request.plan, aroundMs: earlier.plan?.aroundMs ?? [] } }
+      return { ...request, ...plan, ranges: [...earlier.remaining], hitsMax: Math.max(1, request.hitsMax - earlier.matched) }
     },
     take(item) {
       if (item.kind === 'hits') {
@@ -117,6 +119,7 @@ function combineProgress(earlier: Progress, current: Progress, matched: number):
       nextOffset: nextOffsets.get(toPartitionId(range)) ?? range.nextOffset,
     })),
     remaining: current.remaining,
+    ...(current.plan && { plan: current.plan }),
     offsetsTotal: earlier.offsetsTotal,
     offsetsDone,
     scanned: Math.min(earlier.scanned + current.scanned, offsetsDone),
@@ -129,7 +132,10 @@ function combineProgress(earlier: Progress, current: Progress, matched: number):
     bytes: earlier.bytes + current.bytes,
     tookMs: earlier.tookMs + current.tookMs,
     // Earlier gaps are dropped if the current worker is reading those offsets again.
-    coverage: toCoverage(findLastingGaps(earlier.coverage, earlier.remaining), current.coverage.gaps),
+    coverage: toCoverage(
+      withoutPlanGaps(findLastingGaps(earlier.coverage, earlier.remaining), earlier.plan),
+      current.coverage.gaps,
+    ),
   }
 }
 

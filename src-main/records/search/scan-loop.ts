@@ -11,8 +11,10 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { keyAndValue } from '../reading/missing-schemas.ts'
+import { readOneRecord } from '../reading/one-record.ts'
 import { matchTask } from '../scan-workers/match-task.ts'
 import type { OpenTopic } from '../scan-workers/scan-task.ts'
+import { planSearch, type SearchPlan } from '../topic-set/search-plan.ts'
 import { SelectedTopic, selectTopics, type TopicSetSource } from '../topic-set/selected-topics.ts'
 import { cachePerTopic, type PassContext, searchInRounds, TopicPass } from '../topic-set/topic-pass.ts'
 import { createSearch, groupRangesForFetch } from './record-selection.ts'
@@ -62,11 +64,18 @@ export interface TopicOutcome extends SearchSummary {
 /** Like `scan`, but also throws if the topics cannot be listed. Only `is:poison` samples their usual formats, which costs requests for each. */
 export async function scanTopicSet(context: TopicSetScanContext): Promise<TopicOutcome[]> {
   const startMs = context.client.env.clock.monotonicMs()
-  const topics = await selectTopics(context.request, context)
+  const { origin, ...request } = context.request
+  const originTimes = origin === undefined ? [] : await scanOrigin(context, origin)
+  const selection = {
+    ...request,
+    plan: request.plan && { ...request.plan, aroundMs: [...originTimes, ...request.plan.aroundMs] },
+  }
+  const topics = await selectTopics(selection, context)
+  const plan = await planSearch(topics, context)
   const offsets = topics.flatMap(
     ({ label, logEnds }) => logEnds?.offsets.map(it => ({ ...it, ...inTopic(label), topicId: logEnds.topicId })) ?? [],
   )
-  const run = new ScanRun({ ...context, startMs, loadingFormats: undefined, isSet: true }, topics)
+  const run = new ScanRun({ ...context, startMs, loadingFormats: undefined, isSet: true, plan }, topics)
   await run.run({ topicId: null, offsets })
   return topics.map(topic => {
     const summary = run.pass.summarizeTopic(topic)
@@ -74,9 +83,29 @@ export async function scanTopicSet(context: TopicSetScanContext): Promise<TopicO
   })
 }
 
+/** Emits the record if it matches, whatever the limit of matches. The scan may emit it again. Returns its time, if it has one. */
+async function scanOrigin(
+  context: TopicSetScanContext,
+  origin: NonNullable<TopicSetScanContext['request']['origin']>,
+): Promise<number[]> {
+  const { client, signal, request, emit } = context
+  const ranges = [{ topic: origin.topic, partition: origin.partition, fromOffset: origin.offset, toOffset: origin.offset + 1 }]
+  const [found] = await Promise.all([
+    // If it cannot be read, the scan of its topic says why.
+    readOneRecord(client, origin, signal).catch(() => undefined),
+    scanTopicSet({
+      ...context,
+      request: { ...request, ranges, origin: undefined, plan: request.plan && { extent: 'log', aroundMs: [] } },
+      emit: item => item.kind === 'hits' && emit(item),
+    }),
+  ])
+  return found !== undefined && found.record.timestampMs >= 0 ? [found.record.timestampMs] : []
+}
+
 interface RunContext extends Pick<ScanContext, 'client' | 'emit'>, PassContext {
   readonly request: Omit<TopicSetScanContext['request'], 'topics'>
   readonly isSet: boolean
+  readonly plan?: SearchPlan | undefined
   readonly startMs: number
   /** The sample of the topic's formats, which is taken while the first records are being fetched. */
   readonly loadingFormats: Promise<unknown> | undefined
@@ -89,8 +118,9 @@ class ScanRun {
   readonly #reporter: ScanReporter
   #allRanges: readonly OffsetRange[] = []
   #rounds: SearchRounds<RecordRow>
-  /** The unread ranges that `#rounds` doesn't have. */
-  #otherRanges: readonly OffsetRange[] = []
+  /** The ranges of stopped topics that earlier groups have left unread, and the stage's later groups. */
+  #stoppedRanges: readonly OffsetRange[] = []
+  #laterGroups: OffsetRange[][] = []
   /** The windows of the current round. In each, the records before the offset `done` have been searched. */
   #windows: readonly SearchWindow[] = []
   #damagedRowCount = 0
@@ -119,15 +149,11 @@ class ScanRun {
     const { start, hitsMax, filter, ranges: explicitRanges } = this.#context.request
     const reporter = this.#reporter
     const direction = start.kind === 'newest' ? 'newest' : 'oldest'
-    // `SearchRounds` accepts only one range per partition, but a resumed scan can have several. So the ranges are split into groups
-    // that contain no partition twice, and the groups are searched one after the other.
-    const rangeGroups = groupRangesForFetch(this.pass.ranges)
-    this.#allRanges = rangeGroups.flat()
-    this.#otherRanges = this.#allRanges
+    this.#allRanges = groupRangesForFetch(this.pass.ranges).flat()
     // Let the UI show the range before the first record is read.
     if (!this.#hasFailed) reporter.sendProgress(explicitRanges === null ? logEnds : undefined)
-    let failedRanges: readonly OffsetRange[] = []
-    for (const [index, ranges] of rangeGroups.entries()) {
+    for (let ranges = await this.#takeGroup(); ranges !== undefined; ranges = await this.#takeGroup()) {
+      this.#stoppedRanges = [...this.#stoppedRanges, ...this.#rounds.remaining()]
       this.#rounds = new SearchRounds({
         ranges,
         direction,
@@ -135,15 +161,23 @@ class ScanRun {
         matchesAll: filter === null,
         nowMs: this.#nowMs,
       })
-      this.#otherRanges = [...failedRanges, ...rangeGroups.slice(index + 1).flat()]
       await this.#readRounds().finally(() => this.#cancelLateReport?.())
       if (reporter.matched >= hitsMax) return ['hits-reached', null]
-      failedRanges = [...failedRanges, ...this.#rounds.remaining()]
     }
     const problem = this.#describeProblem()
     if (problem !== null) return ['cluster-failed', problem]
     const filterFailure = this.pass.findFilterFailure()
     return [filterFailure === null ? 'range-done' : 'filter-failed', filterFailure]
+  }
+
+  /** `SearchRounds` accepts only one range per partition, but a stage can have several. So it is searched in groups. */
+  async #takeGroup(): Promise<readonly OffsetRange[] | undefined> {
+    while (this.#laterGroups.length === 0) {
+      const stage = await this.pass.takeStage()
+      if (stage === undefined) return undefined
+      this.#laterGroups = groupRangesForFetch(stage)
+    }
+    return this.#laterGroups.shift()
   }
 
   /** A set continues without a failed topic. */
@@ -177,7 +211,7 @@ class ScanRun {
         passed: (partitionId, header) => rounds.passed(partitionId, header),
         found: (partition, record, topic) => this.#addMatch(partition, record, topic),
       })
-      for (const topic of source.listFailedTopics()) rounds.noteFailure(topic)
+      for (const topic of source.listStoppedTopics()) rounds.noteFailure(topic)
       if (this.#hasFailed) return
       // No unread record can precede these hits, so their order is final.
       reporter.sendMatches(rounds.settled())
@@ -217,9 +251,15 @@ class ScanRun {
     const ofSet = this.#context.isSet && { topicCount: this.pass.topics.length, earlyRows: this.#listEarlyRows() }
     return {
       allRanges: this.#allRanges,
-      remaining: [...this.#rounds.remaining(), ...this.#otherRanges],
+      remaining: [
+        ...this.#rounds.remaining(),
+        ...this.#stoppedRanges,
+        ...this.#laterGroups.flat(),
+        ...this.pass.listUntakenRanges(),
+      ],
       windows: this.#windows,
       ...ofSet,
+      ...(this.#context.plan && { plan: this.#context.plan.report() }),
     }
   }
 

@@ -18,7 +18,7 @@ const intervalMsMax = 5_000
 const rowsPerItemMax = 500
 
 /** How far a scan has come. */
-export interface ScanPosition extends Pick<ScanProgress, 'topicCount' | 'earlyRows'> {
+export interface ScanPosition extends Pick<ScanProgress, 'topicCount' | 'earlyRows' | 'plan'> {
   readonly allRanges: readonly OffsetRange[]
   /** The parts of `allRanges` that may contain matches which have not been sent. */
   readonly remaining: readonly OffsetRange[]

@@ -27,6 +27,8 @@ import {
   selectSingleTopic,
   TopicPass,
 } from '../topic-set/topic-pass.ts'
+import { planSearch, type SearchPlan } from '../topic-set/search-plan.ts'
+import { listPlanGaps } from '../../shared/plan-gaps.ts'
 import { selectTopics, type TopicSetSelection, type TopicSetSource } from '../topic-set/selected-topics.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { RecordFields } from '../search/record-fields.ts'
@@ -40,9 +42,9 @@ const reportCostFactor = 30
 /** Progress runs from 0 to 1. */
 const fullProgress = 1
 
-type StatsOptions = Pick<ParsedOf<'records.stats'>, 'field' | 'top' | 'by' | 'latest'> & Pick<RecordSelection, 'newest'>
+type StatsOptions = Pick<ParsedOf<'records.stats'>, 'field' | 'top' | 'by' | 'latest'> & Pick<RecordSelection, 'newest' | 'plan'>
 
-interface StatsJob<Selection = unknown> extends PassContext {
+interface StatsJob<Selection = unknown> extends PassContext, Pick<SelectionSource, 'client'> {
   readonly request: Selection & StatsOptions
   readonly onProgress?: (stats: FieldStats) => void
 }
@@ -65,7 +67,10 @@ async function summarizeTopics(job: StatsJob, select: () => Promise<readonly Rea
   const startMs = performance.now()
   const { request, signal } = job
   validateFields(request)
-  const run = new StatsRun(job, await select(), startMs)
+  if (request.plan !== undefined && typeof request.newest === 'number')
+    throw badInput('statistics can be limited to the newest records or to a download size, but not to both')
+  const topics = await select()
+  const run = new StatsRun(job, topics, await planSearch(topics, job), startMs)
   const { pass } = run
   try {
     await run.read()
@@ -114,9 +119,10 @@ class StatsRun {
   readonly #summary: FieldSummary
   /** This pass ignores the filter: otherwise an older value would count as the latest whenever the filter rejects the newer one. */
   readonly #latest: { readonly records: LatestRecords; readonly pass: TopicPass<null> } | undefined
+  readonly #plan: SearchPlan | undefined
   readonly #reportIfDue: () => void
 
-  constructor(job: StatsJob, topics: readonly ReadableTopic[], startMs: number) {
+  constructor(job: StatsJob, topics: readonly ReadableTopic[], plan: SearchPlan | undefined, startMs: number) {
     const { field, by, latest } = job.request
     this.#job = job
     this.#request = job.request
@@ -124,10 +130,12 @@ class StatsRun {
     this.#groups = by === undefined ? undefined : new StatsGroupSummary(by)
     this.#summary = new FieldSummary(this.#groups)
     const task = latest === true ? createValueTask({ field, by }, this.#isCounted) : fieldValueTask.create({ field, by })
-    this.pass = new TopicPass(topics, task, job)
+    this.#plan = plan
+    // The first of two passes follows the plan, and the second reads the same ranges.
+    this.pass = new TopicPass(topics, task, { ...job, plan: latest === true ? undefined : plan })
     if (latest === true) {
       const records = new LatestRecords(countOffsets(this.pass.ranges))
-      this.#latest = { records, pass: new TopicPass(topics, createLatestTask(records), { ...job, ignoresFilter: true }) }
+      this.#latest = { records, pass: new TopicPass(topics, createLatestTask(records), { ...job, plan, ignoresFilter: true }) }
     }
     this.#reportIfDue = throttleByCost(() => job.onProgress?.(this.summarize('running', this.measureProgress())))
   }
@@ -152,7 +160,7 @@ class StatsRun {
     const formatHint = pass.listFormatHints().find(({ part }) => decodedParts.includes(part))
     const isFinal = state !== 'running'
     const figures = this.#summary.summarize(this.#request.top, isFinal)
-    const coverage = pass.getCoverage(this.#groups?.gaps())
+    const coverage = pass.getCoverage([...listPlanGaps(this.#latest && this.#plan?.report()), ...(this.#groups?.gaps() ?? [])])
     return {
       field: this.#request.field,
       state,
@@ -173,10 +181,10 @@ class StatsRun {
   readonly #isCounted = (partition: number, record: LogRecord, { partitionBase }: OpenTopic): boolean =>
     this.#latest?.records.has(partitionBase + partition, record) ?? true
 
-  /** Applies `newest`. */
-  async #findRanges(): Promise<readonly OffsetRange[]> {
+  /** Applies `newest`. Returns undefined if the pass is to take its own stages. */
+  async #findRanges(): Promise<readonly OffsetRange[] | undefined> {
     const { newest = null } = this.#request
-    if (newest === null) return this.pass.ranges
+    if (newest === null) return this.#latest?.pass.plannedRanges
     const pass = new TopicPass(this.pass.topics, matchTask.create({ matchParts: [] }), this.#job)
     return await pass.withWorkers(() => newestMatchRanges(searchInRounds(pass), newest, { isContiguous: false }, this.#isCounted))
   }

@@ -22,7 +22,8 @@ import { withBatchedRequests } from './batched-requests.ts'
 import { ChunkQueue } from './chunk-queue.ts'
 import { listTopicsInSet } from './list-topics.ts'
 
-export interface TopicSetSelection extends Pick<RecordSelection, 'isolation' | 'start' | 'untilMs' | 'filter' | 'ranges'> {
+export interface TopicSetSelection
+  extends Pick<RecordSelection, 'isolation' | 'start' | 'untilMs' | 'filter' | 'ranges' | 'plan'> {
   readonly topics: TopicSet
   readonly after?: LogEnds | undefined
 }
@@ -115,6 +116,10 @@ export class SelectedTopic {
 
   get logEnds(): LogEnds | undefined {
     return this.#resolved?.logEnds ?? this.selection.after
+  }
+
+  get wholeLogs(): ResolvedSelection['wholeLogs'] {
+    return this.#resolved?.wholeLogs ?? []
   }
 
   /** After a failure, nothing more is read. */

@@ -8,6 +8,7 @@ import { inTopic, type InTopicSet, toPartitionId } from '../../contract/topic-se
 import type { FormatHint } from '../../contract/views/records.ts'
 import type { Explained, OffsetRange } from '../../contract/views/search.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
+import { listPlanGaps } from '../../shared/plan-gaps.ts'
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import type { OpenTopic, ScanTask } from '../scan-workers/scan-task.ts'
@@ -27,12 +28,13 @@ import {
 } from '../search/record-selection.ts'
 import type { SearchWindow } from '../search/search-rounds.ts'
 import { combineSummaries, emptySummary, type SearchCounts, type SearchSummary } from '../search/topic-search.ts'
+import type { SearchPlan } from './search-plan.ts'
 import { type SelectedTopic, topicsAtOnceMax } from './selected-topics.ts'
 
 export interface ReadableTopic
   extends Pick<
     SelectedTopic,
-    'selection' | 'label' | 'ranges' | 'recordsAbout' | 'logEnds' | 'hasFailed' | 'problem' | 'read' | 'listGaps'
+    'selection' | 'label' | 'ranges' | 'recordsAbout' | 'logEnds' | 'wholeLogs' | 'hasFailed' | 'problem' | 'read' | 'listGaps'
   > {
   createSource(): SelectionSource
 }
@@ -41,7 +43,7 @@ export interface ReadableTopic
 export async function selectSingleTopic(selection: RecordSelection, source: SelectionSource): Promise<ReadableTopic> {
   // An invalid filter fails without waiting for the cluster.
   createSearch(selection, source, [])
-  const { ranges, recordsAbout, logEnds, read, unreadable, coverage } = await resolveSelection(
+  const { ranges, recordsAbout, logEnds, wholeLogs, read, unreadable, coverage } = await resolveSelection(
     { ...selection, newest: null },
     source,
   )
@@ -51,6 +53,7 @@ export async function selectSingleTopic(selection: RecordSelection, source: Sele
     ranges,
     recordsAbout,
     logEnds,
+    wholeLogs,
     hasFailed: false,
     problem: unreadable,
     read,
@@ -74,6 +77,8 @@ export interface PassContext {
 
 interface PassOptions extends PassContext {
   readonly ignoresFilter?: boolean
+  /** A plan serves one pass. */
+  readonly plan?: SearchPlan | undefined
   /** Called once a topic of a set has been read. */
   readonly onClose?: ((topic: OpenTopic) => void) | undefined
 }
@@ -111,13 +116,15 @@ export class TopicPass<Output> {
   readonly #options: PassOptions
   readonly #states = new Map<string | undefined, TopicState<Output>>()
   #scanned = 0
+  #hasTakenStage = false
   #windows: readonly SearchWindow[] = []
   #workers: ScanWorkers | undefined
 
   /** The topics must be in name order. */
   constructor(topics: readonly ReadableTopic[], task: ScanTask<Output>, options: PassOptions) {
     this.topics = topics
-    this.#task = task
+    const hasFilter = options.ignoresFilter !== true && (topics[0]?.selection.filter ?? null) !== null
+    this.#task = hasFilter && options.plan !== undefined ? reportMatches(task, options.plan) : task
     this.#options = options
     let partitionBase = 0
     for (const selected of topics) {
@@ -135,13 +142,32 @@ export class TopicPass<Output> {
     return this.topics.flatMap(it => it.ranges)
   }
 
+  /** Those of `ranges` that the pass is going to read. */
+  get plannedRanges(): readonly OffsetRange[] {
+    return this.#options.plan?.listChosen() ?? this.ranges
+  }
+
+  /** Returns the next ranges to read, or undefined if there are no more. Without a plan, the only stage has all of them. */
+  async takeStage(): Promise<readonly OffsetRange[] | undefined> {
+    const { plan } = this.#options
+    const ranges = plan === undefined ? (this.#hasTakenStage ? undefined : this.ranges) : await plan.takeStage()
+    this.#hasTakenStage = true
+    if (ranges !== undefined) this.#expectRanges(ranges)
+    return ranges
+  }
+
+  listUntakenRanges(): readonly OffsetRange[] {
+    return this.#options.plan?.listUntaken() ?? (this.#hasTakenStage ? [] : this.ranges.filter(it => it.fromOffset < it.toOffset))
+  }
+
   get scanned(): number {
     return this.#scanned
   }
 
   /** Returns how far `readAll` has come, from 0 to 1. */
   measureProgress(): number {
-    const total = this.#windows.reduce((sum, { from, to }) => sum + to - from, 0)
+    const { plan } = this.#options
+    const total = plan ? countOffsets(plan.listChosen()) : this.#windows.reduce((sum, { from, to }) => sum + to - from, 0)
     return total === 0 ? 0 : this.#windows.reduce((sum, { from, done }) => sum + done - from, 0) / total
   }
 
@@ -150,7 +176,8 @@ export class TopicPass<Output> {
     const { threads, signal } = this.#options
     const { recipe } = this.#task
     if (threads === undefined || recipe === undefined) return await work()
-    const offsetsTotal = [...this.#states.values()].reduce((sum, it) => sum + it.unreadOffsets, 0)
+    const unreadOffsets = [...this.#states.values()].reduce((sum, it) => sum + it.unreadOffsets, 0)
+    const offsetsTotal = this.#options.plan === undefined ? unreadOffsets : countOffsets(this.plannedRanges)
     const workers = new ScanWorkers(threads, recipe, offsetsTotal)
     const endWorkers = () => workers.end()
     this.#workers = workers
@@ -166,13 +193,18 @@ export class TopicPass<Output> {
     }
   }
 
-  async readAll(listener: PassListener<Output>, ranges = this.ranges): Promise<void> {
-    const rangesByTopic = groupedBy(ranges, it => it.topic)
-    for (const [label, state] of this.#states) state.unreadOffsets = countOffsets(rangesByTopic.get(label) ?? [])
-    const groups = groupRangesForFetch(ranges).map(group => group.map(it => ({ ...toReadRange(it), ...inTopic(it.topic) })))
-    this.#windows = groups.flat()
-    await this.withWorkers(async () => {
+  /** Reads these ranges, or else every stage. */
+  async readAll(listener: PassListener<Output>, ranges?: readonly OffsetRange[]): Promise<void> {
+    const readStage = async (stage: readonly OffsetRange[]) => {
+      const groups = groupRangesForFetch(stage).map(group => group.map(it => ({ ...toReadRange(it), ...inTopic(it.topic) })))
+      this.#windows = [...this.#windows, ...groups.flat()]
       for (const windows of groups) await this.read(windows, listener)
+    }
+    this.#windows = []
+    if (ranges !== undefined) this.#expectRanges(ranges)
+    await this.withWorkers(async () => {
+      if (ranges !== undefined) return await readStage(ranges)
+      for (let stage = await this.takeStage(); stage !== undefined; stage = await this.takeStage()) await readStage(stage)
     })
   }
 
@@ -181,14 +213,20 @@ export class TopicPass<Output> {
    * even if another broker has failed.
    */
   async read(windows: readonly SearchWindow[], listener: PassListener<Output>): Promise<void> {
+    const { plan } = this.#options
+    // A worker thread's matches don't pass through `reportMatches`.
+    const workers = plan?.needsMatches === true ? undefined : this.#workers
     const searches = new Set<SplitSearch<Output>>()
     let hasEnded = false
     const readTopic = async (state: TopicState<Output>, ownWindows: readonly SearchWindow[]) => {
+      const { label } = state.selected
+      if (plan?.isOverBudget(label) === true) return
       // Reading advances `done` as soon as a chunk has been submitted, so it gets copies.
       const fetched = new Map(ownWindows.map(window => [window.partition, { window, range: { ...window } }]))
       const ranges = [...fetched.values()].map(it => it.range)
       await state.selected.read(ranges, chunk => {
-        if (hasEnded) return false
+        if (hasEnded || plan?.isOverBudget(label) === true) return false
+        plan?.noteDownload(label, chunk.bytes)
         const search = state.open ?? this.#openTopic(state)
         const { window } = fetched.get(chunk.partition) as { window: SearchWindow }
         searches.add(search)
@@ -197,12 +235,13 @@ export class TopicPass<Output> {
           this.#scanned += scanned
           return listener.onOutput(output, chunk.partition, search.topic)
         }
-        return search.submit(chunk, { window, deliver }, this.#workers)
+        return search.submit(chunk, { window, deliver }, workers)
       })
       const isComplete = (await state.open?.drain()) ?? true
       if (isComplete) for (const { window, range } of fetched.values()) window.done = Math.max(window.done, range.done)
       for (const { from, to } of ownWindows) state.unreadOffsets -= to - from
-      const { label, hasFailed } = state.selected
+      for (const { from, done } of ownWindows) plan?.noteRead(label, done - from)
+      const { hasFailed } = state.selected
       if (label === undefined || state.open === undefined || (state.unreadOffsets > 0 && !hasFailed)) return
       searches.delete(state.open)
       await this.#closeTopic(state, state.open)
@@ -217,12 +256,14 @@ export class TopicPass<Output> {
     }
   }
 
-  listFailedTopics(): (string | undefined)[] {
-    return this.topics.filter(it => it.hasFailed).map(it => it.label)
+  /** Nothing more is read from these topics, because they have failed or have used up their budget. */
+  listStoppedTopics(): (string | undefined)[] {
+    return this.topics.filter(it => it.hasFailed || this.#options.plan?.isOverBudget(it.label)).map(it => it.label)
   }
 
-  /** `commonGaps` belong to no particular topic. */
-  getCoverage(commonGaps: readonly Gap[] = []): Coverage {
+  /** `callerGaps` belong to no particular topic. */
+  getCoverage(callerGaps: readonly Gap[] = []): Coverage {
+    const commonGaps = [...listPlanGaps(this.#options.plan?.report()), ...callerGaps]
     const single = this.#states.get(undefined)
     if (single !== undefined) return { gaps: single.selected.listGaps(countTopic(single).gaps, commonGaps) }
     return { gaps: [...[...this.#states.values()].flatMap(it => it.selected.listGaps(countTopic(it).gaps)), ...commonGaps] }
@@ -264,6 +305,11 @@ export class TopicPass<Output> {
     return describeTotalFailure(this.count())
   }
 
+  #expectRanges(ranges: readonly OffsetRange[]): void {
+    const rangesByTopic = groupedBy(ranges, it => it.topic)
+    for (const [label, state] of this.#states) state.unreadOffsets = countOffsets(rangesByTopic.get(label) ?? [])
+  }
+
   #openTopic(state: TopicState<Output>): SplitSearch<Output> {
     const { selected, partitionBase, partitionCount, unreadOffsets } = state
     const { topic, isolation, start, untilMs, filter = null, isContiguous = false } = selected.selection
@@ -287,6 +333,20 @@ export class TopicPass<Output> {
   }
 }
 
+const reportMatches = <Output>(task: ScanTask<Output>, plan: SearchPlan): ScanTask<Output> => ({
+  ...task,
+  createCollector(topic) {
+    const collector = task.createCollector(topic)
+    const add = collector.add.bind(collector)
+    const reportsMatches = plan.needsMatches
+    collector.add = (partition, record) => {
+      if (reportsMatches && record.damage === undefined) plan.noteMatch(record.timestampMs)
+      add(partition, record)
+    }
+    return collector
+  },
+})
+
 const countTopic = <Output>({ open, closed }: TopicState<Output>): SearchCounts => open?.counts ?? closed?.summary ?? emptySummary
 
 interface RoundOptions {
@@ -299,7 +359,7 @@ interface RoundOptions {
 /** Adapts a pass of `matchTask` to a search in rounds. */
 export const searchInRounds = (pass: TopicPass<readonly LogRecord[]>, { ready, onStep }: RoundOptions = {}) => ({
   ranges: pass.ranges,
-  listFailedTopics: () => pass.listFailedTopics(),
+  listStoppedTopics: () => pass.listStoppedTopics(),
   findFilterFailure: () => pass.findFilterFailure(),
   readMatches: (windows: readonly SearchWindow[], listener: MatchListener<OpenTopic> & Pick<PassListener<never>, 'onChunk'>) =>
     pass.read(windows, {

@@ -22,8 +22,8 @@ function buildRecordAction(connection: string, text: string): Action {
   if (position !== undefined)
     return { label: commonTexts.recordHistory, hint: positionName(position), run: () => openRecordHistory(connection, position) }
   const label = findInAllTopicsLabel
-  if (isQuery(text)) return { label, hint: 'as a query', run: () => searchAllTopics(connection, text) }
-  return { label, hint: 'in keys, values and headers', run: () => searchAllTopics(connection, toValueQuery(text)) }
+  if (isQuery(text)) return { label, hint: 'as a query', run: () => searchAllTopics({ connection }, text) }
+  return { label, hint: 'in keys, values and headers', run: () => searchAllTopics({ connection }, toValueQuery(text)) }
 }
 
 /** Adds the search for records, and below it the manual. They come first, where Enter selects the search, if the text names nothing. */

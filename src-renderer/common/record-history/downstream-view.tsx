@@ -64,7 +64,7 @@ export function DownstreamView({ connection, record, row }: DownstreamProps) {
         />
       </div>
       <Loaded state={state} lines={2}>
-        {downstream => <Hops connection={connection} downstream={downstream} />}
+        {downstream => <Hops connection={connection} record={record} downstream={downstream} />}
       </Loaded>
     </section>
   )
@@ -77,7 +77,7 @@ function listIdentifyingFields(row: RecordRow): string[] {
   return fields.filter(([name, { counts }]) => counts.size > 0 && name !== 'partition').map(([name]) => name)
 }
 
-function Hops({ connection, downstream }: { readonly connection: string; readonly downstream: Downstream }) {
+function Hops({ connection, record, downstream }: Omit<DownstreamProps, 'row'> & { readonly downstream: Downstream }) {
   const { link: identifier, hops, summary, tone } = downstream
   // A hop's topic is null if the consumer is not known to produce to any.
   const hopsWithOutput = hops.filter(hop => hop.topic !== null)
@@ -111,7 +111,10 @@ function Hops({ connection, downstream }: { readonly connection: string; readonl
         <p className="muted">{labels.unknownOutputs(consumersWithoutOutput)}</p>
       )}
       {identifier !== null && (
-        <Button title={identifier.value} onClick={() => searchAllTopics(connection, toValueQuery(identifier.value))}>
+        <Button
+          title={identifier.value}
+          onClick={() => searchAllTopics({ connection, ...record }, toValueQuery(identifier.value))}
+        >
           {findInAllTopicsLabel}
         </Button>
       )}

@@ -30,17 +30,19 @@ export const isSearchDueField = memoryField('messages.isSearchDue', false, { sco
 const tooLong = 'The text is too long for a query.'
 const showNoSearch = (detail: string) => showToast({ level: 'error', title: 'Could not search all topics', detail })
 
-export function searchAllTopics(connection: string, query: string): void {
+/** The search starts from a record, or else only from the connection. */
+export function searchAllTopics(start: RecordId | Pick<RecordId, 'connection'>, query: string): void {
   if (query === '') return showNoSearch('There is no text to search for.')
   if (query.length > queryCharsMax) return showNoSearch(tooLong)
-  openPage(toTopicSetRoute(connection, { kind: 'all' }, query))
+  const origin = 'topic' in start && { origin: `${start.topic}:${start.partition}:${start.offset}` }
+  openPage({ ...toTopicSetRoute(start.connection, { kind: 'all' }), shown: { query, ...origin } })
   const tab = findTab(useTabs.getState(), useTabs.getState().activeId)
   if (tab !== undefined) bindField(isSearchDueField, toScope(tab.id, tab.history)).set(true)
 }
 
-export function findInAllTopics(connection: string, query: Promise<string>): void {
+export function findInAllTopics(record: RecordId, query: Promise<string>): void {
   query.then(
-    text => searchAllTopics(connection, text),
+    text => searchAllTopics(record, text),
     (error: unknown) => showNoSearch(failureOf(error).message),
   )
 }

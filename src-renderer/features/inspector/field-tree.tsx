@@ -18,13 +18,14 @@ import { type FieldTreeNode, listTreeRows, readNodeText, type TreeRow, withAnyEl
 import { formatNodeTerm } from './field-term.ts'
 import { texts } from './texts.ts'
 import styles from './field-tree.module.css'
+import type { RecordId } from '../../common/records/compare-pair.ts'
 import { findInAllTopicsLabel, searchAllTopics, toValueQuery } from '../../common/records/find-in-all-topics.ts'
 
 const words = texts.tree
 
 /** The inspector holds this state, so that it is kept when the user selects another record. */
 export interface TreeOptions {
-  readonly connection: string
+  readonly record: RecordId
   /** By node id, whether the user has expanded or collapsed the node. */
   readonly expanded: ReadonlyMap<string, boolean>
   readonly onExpand: (id: string, isExpanded: boolean) => void
@@ -41,7 +42,7 @@ interface FieldTreeProps extends TreeOptions {
 const rowsPerPage = 10
 
 /** The fields of a key, a value or the headers. The tree itself keeps the focus, because its rows change with the record. */
-export function FieldTreeView({ connection, label, roots, payloadId, expanded, onExpand, onStats }: FieldTreeProps) {
+export function FieldTreeView({ record, label, roots, payloadId, expanded, onExpand, onStats }: FieldTreeProps) {
   const actions = useContext(FieldActionsContext)
   const rows = useMemo(() => listTreeRows(roots, expanded, payloadId), [roots, expanded, payloadId])
   const [activeId, setActiveId] = useState(payloadId ?? '')
@@ -75,7 +76,7 @@ export function FieldTreeView({ connection, label, roots, payloadId, expanded, o
     event.preventDefault()
   }
   return (
-    <ContextMenu entries={() => listMenuEntries(connection, active.node, actions, onStats)}>
+    <ContextMenu entries={() => listMenuEntries(record, active.node, actions, onStats)}>
       <div
         ref={tree}
         role="tree"
@@ -183,7 +184,7 @@ function NodeButtons({ node, addTerm }: { readonly node: FieldTreeNode; readonly
 }
 
 function listMenuEntries(
-  connection: string,
+  record: RecordId,
   node: FieldTreeNode,
   { addTerm, addColumn }: FieldActions,
   onStats: ShowStats | undefined,
@@ -197,7 +198,7 @@ function listMenuEntries(
   const find = {
     label: findInAllTopicsLabel,
     disabledReason: node.children === null ? copyValue.disabledReason : 'Choose one of its fields',
-    run: () => searchAllTopics(connection, toValueQuery(readNodeText(node), node.label)),
+    run: () => searchAllTopics(record, toValueQuery(readNodeText(node), node.label)),
   }
   if (field === null) return [find, copyValue]
   // Columns and statistics apply to all elements of an array: `lines[2].sku` becomes `lines[*].sku`.

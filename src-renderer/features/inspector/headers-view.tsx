@@ -96,7 +96,7 @@ export function HeadersView({ record, headers, options, onStats }: HeadersViewPr
             {
               label: findInAllTopicsLabel,
               disabledReason: row.value === null ? texts.copy.isNull('value') : undefined,
-              run: () => findInAllTopics(record.connection, loadPartQuery(record, { header: row.index }, row.value, row.name)),
+              run: () => findInAllTopics(record, loadPartQuery(record, { header: row.index }, row.value, row.name)),
             },
             ...(onStats === undefined ? [] : statsEntries(headerField(row.name), onStats)),
             { label: headerTexts.copyName, run: () => void copyText(row.name, headerTexts.copiedName) },

@@ -57,7 +57,7 @@ export function Inspector(props: InspectorProps) {
   const detailCall = useCall('records.detail', { ...record, keyDecoder: decoders.key, valueDecoder: decoders.value })
   const detail = useLastDetail(detailCall.data, detailCall.failure !== undefined)
   const { tab, setTab, resetTab, leaderEpoch } = useInspectorTab(view, record)
-  const { textOptions, toolbarProps } = useViewOptions(connection, highlight, onStats)
+  const { textOptions, toolbarProps } = useViewOptions(record, highlight, onStats)
   const section = useRef<HTMLElement>(null)
   const [isMaximized, setMaximized] = useTabState(maximizedField, view)
   const onClose = () => {
@@ -165,7 +165,7 @@ function HistoryPanel({ record: { connection, ...position }, leaderEpoch, detail
 }
 
 /** How keys, values and headers are shown. These choices stay while the user steps through records. */
-function useViewOptions(connection: string, highlight: RegExp | null, onStats: ShowStats | undefined) {
+function useViewOptions(record: RecordId, highlight: RegExp | null, onStats: ShowStats | undefined) {
   const [wordWrap, onWordWrap] = useRemembered('inspector.wrap', true, isBoolean)
   const [showHex, onShowHex] = useRemembered('inspector.hex', false, isBoolean)
   const [showTree, onShowTree] = useRemembered('inspector.tree', false, isBoolean)
@@ -173,7 +173,7 @@ function useViewOptions(connection: string, highlight: RegExp | null, onStats: S
   const [expanded, setExpanded] = useTabState(expandedField)
   const onExpand = (id: string, isExpanded: boolean) => setExpanded(new Map(expanded).set(id, isExpanded))
   return {
-    textOptions: { wordWrap, showHex, highlight, onEditor, tree: showTree ? { connection, expanded, onExpand, onStats } : null },
+    textOptions: { wordWrap, showHex, highlight, onEditor, tree: showTree ? { record, expanded, onExpand, onStats } : null },
     toolbarProps: { wordWrap, showHex, showTree, editor, onWordWrap, onShowHex, onShowTree },
   }
 }

@@ -78,7 +78,7 @@ function listFindEntries(record: RecordId, { key, headers }: RecordDetail): Menu
   const toEntry = (label: string, name: PartName, part: RecordDetail['key']) => ({
     label,
     disabledReason: part === null ? texts.copy.isNull(name === 'key' ? name : 'value') : undefined,
-    run: () => findInAllTopics(record.connection, loadPartQuery(record, name, part, label)),
+    run: () => findInAllTopics(record, loadPartQuery(record, name, part, label)),
   })
   return [
     toEntry(words.key, 'key', key),

@@ -8,7 +8,8 @@ import { EmptyState, FailureState, Skeleton } from '../../widgets/display/states
 import { formatNoteInZone } from './grid/zoned-note.ts'
 import { isSeek, type ReadContext } from './reading/read-context.ts'
 import { rangeText } from './scan/scan-range.ts'
-import { computeProgress, totals } from './scan/scan-state.ts'
+import { plural } from '../../../src-main/shared/text/numbers.ts'
+import { computeProgress, hasSearchedPlan, hasSkippedTopics, totals } from './scan/scan-state.ts'
 import { noSearch } from './scan/search.ts'
 import type { ScanResult } from './scan/use-search.ts'
 import { texts } from './texts.ts'
@@ -21,14 +22,15 @@ const words = texts.empty
  * topic, and otherwise from `pager`, which loads them page by page.
  */
 export function NoRows(props: Messages) {
-  const { pager, live, scan, loadedRows, context, reading, isCleared } = props
+  const { pager, live, scan, loadedRows, context, isCleared } = props
   const isLoading = !isCleared && (scan === null ? pager.isLoading || pager.session === null : scan.isRunning)
   useReportListStatus('isEmpty', loadedRows.length === 0 && !isLoading)
-  if (reading.planFailure !== undefined) return <FailureState failure={reading.planFailure} onRetry={() => reading.change({})} />
   // Rows are loaded, but the text in the query box filters all of them out, or the filter is still running.
   if (loadedRows.length > 0)
     return props.matching.state === 'done' ? <NoFilterMatches {...props} /> : <EmptyState title={words.filtering} />
-  const hasSearchOrLiveFailed = scan?.hasFailed === true || (live !== null && live.received.problem !== null)
+  // The notice above the list names the topics of a set that could not be read.
+  const hasSearchOrLiveFailed =
+    (scan?.hasFailed === true && !hasSearchedOtherTopics(scan)) || (live !== null && live.received.problem !== null)
   if (hasSearchOrLiveFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
   if (live !== null && !isLoading && pager.failure === null)
     return <EmptyState title={live.received.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
@@ -40,11 +42,16 @@ export function NoRows(props: Messages) {
   return 'topic' in context && <NoRecords {...props} context={context} />
 }
 
+const hasSearchedOtherTopics = ({ state, request, isRunning }: ScanResult): boolean =>
+  request.filter !== null &&
+  state.topicCount !== undefined &&
+  (isRunning || (hasSkippedTopics(state) && totals(state).scanned > 0))
+
 function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResult }) {
   const zone = useTimeZone()
   const mayHideTopics = useMayBeLimited(request.connection) && 'topics' in request && request.topics.kind !== 'names'
   const hiddenTopicsNote = mayHideTopics && ' Topics that this user is not authorized to describe were skipped.'
-  const isComplete = computeProgress(state) === 1
+  const isComplete = computeProgress(state) === 1 && !hasSkippedTopics(state)
   if ('topics' in request && state.topicCount === 0) {
     const isPattern = request.topics.kind === 'pattern'
     return (
@@ -56,6 +63,13 @@ function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResu
   }
   if (request.filter === null)
     return state.phase.kind === 'running' ? <Skeleton lines={14} /> : <EmptyState title={words.hidden} />
+  if (!isComplete && state.phase.kind !== 'running' && (hasSearchedPlan(state) || hasSkippedTopics(state)))
+    return (
+      <EmptyState title="No matches in the records that were searched">
+        The search covered {plural(totals(state).scanned, 'record')}. The notice above says what it left out.
+        {hiddenTopicsNote}
+      </EmptyState>
+    )
   if (!isComplete) return <EmptyState title={words.searching} />
   const searchSummary = words.notFoundHint(totals(state).scanned, rangeText(request, zone))
   return (

@@ -156,7 +156,7 @@ function findFirstIndex({ context, isPaging, pager, storedCount }: Messages, isF
 
 /** Scrolling loads more rows near the edges of the list, and decides whether the list follows new records. */
 function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): ScrollHandlers {
-  const { context, pager, isPaging, live, unsubmittedText, following, startAt, earlier, scan, reading, liveStart } = messages
+  const { context, pager, isPaging, live, unsubmittedText, following, startAt, earlier, scan, liveStart } = messages
   // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
   const showsLoadedRange = unsubmittedText === '' && !isSortedByColumn
   const loadsMore = isPaging && showsLoadedRange
@@ -183,10 +183,7 @@ function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): Sc
     onFarFromEnd: () => {
       if (isReadingNewest) void pager.countNew()
     },
-    onJump: edge => {
-      // A key press must not take a search beyond the connection's budget.
-      if (!reading.plan?.rest) startAt(edge === 'start' ? 'oldest' : 'newest')
-    },
+    onJump: edge => startAt(edge === 'start' ? 'oldest' : 'newest'),
     onJumpToNewest: live === null ? (isReadingNewest ? jumpToNewest : null) : () => live.setPaused(false),
     onScrolledAway: () => (live === null ? following.leave() : live.setPaused(true)),
     onScrolledToEnd: following.comeBack,

@@ -14,7 +14,6 @@ import { scanTopicSet } from '../../../src-main/records/search/scan-loop.ts'
 import { countNewInTopicSet } from '../../../src-main/records/topic-set/count-new.ts'
 import { text } from '../../helpers/clients/broker-requests.ts'
 import { type Simulated, simulate } from '../../helpers/simulation/simulated-cluster.ts'
-import { planSearch } from '../../../src-main/records/topic-set/search-plan.ts'
 import { computeSetHistogram } from '../../../src-main/records/topic-set/set-histogram.ts'
 
 const { signal } = new AbortController()
@@ -200,15 +199,4 @@ it('draws one histogram, and names the topics that it lacks', () =>
     const buckets = records.map(it => Math.floor((it.timestampMs - fromMs) / bucketMs))
     expect(counts).toEqual(Array.from({ length: 7 }, (_, index) => buckets.filter(it => it === index).length))
     expect({ total, missing }).toEqual({ total: 130, missing: ['missing'] })
-  }))
-
-it('plans the longest period within the budget, and sizes the rest', () =>
-  simulate({}, async sim => {
-    await fill(sim, { large: { count: 12, stepMs: 9_000, padding: 'x'.repeat(500_000) }, small: { count: 1 } })
-    const source = { client: sim.client, signal }
-    expect(await planSearch({ kind: 'pattern', pattern: 'large' }, source)).toMatchObject({
-      periodMs: 60_000,
-      rest: { records: 5, bytes: expect.closeTo(2_500_000, -4) },
-    })
-    expect(await planSearch(all, source)).toEqual({ fromMs: null, periodMs: null, rest: null })
   }))

@@ -40,7 +40,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
   const shownRows = useMemo(() => (order.isNewestFirst ? rows.toReversed() : rows), [rows, order.isNewestFirst])
   const result = useListedResult(messages, shownRows)
   // Beside Live's controls, a search only needs room while it has more to do.
-  const showsSearch = scan?.request.filter && !reading.awaitsPlan && !(live !== null && isSearchComplete(scan))
+  const showsSearch = scan?.request.filter && !(live !== null && isSearchComplete(scan))
   // Live rows are in arrival order, which the export of a range cannot reproduce, so it is sorted by time.
   const exportedTable = {
     sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst },
@@ -57,7 +57,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
         {selection.keys !== null && words.selected(selection.keys.size)}
       </span>
       {live === null && scan?.request.filter === null && <LoadedPages scan={scan} shownCount={rows.length} />}
-      {showsSearch && <SearchProgress scan={scan} onWholeTopic={reading.plan ? undefined : expandToWholeTopic} />}
+      {showsSearch && <SearchProgress scan={scan} onWholeTopic={expandToWholeTopic} />}
       {live !== null && <LiveStatus live={live} hasUnsubmittedQuery={Boolean(messages.unsubmittedText)} />}
       {live === null && messages.isPaging && <LoadedRange {...messages} isSorted={order.isByColumn} />}
       <div className={styles.footActions}>

@@ -7,6 +7,7 @@ import { startScan } from '../scan/scan-runs.ts'
 import { toScanCoverage, describeScanFailure } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
 import type { Messages } from '../use-messages.ts'
+import { PlanNotes } from '../topic-set/plan-notes.tsx'
 import { texts } from '../texts.ts'
 import type { Pager } from '../reading/use-session.ts'
 import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
@@ -55,13 +56,13 @@ function StoredRowsNotes({ messages }: { readonly messages: Messages }) {
   const { pager, scan: activeSearch, reading, context, earlier } = messages
   const { connection } = context
   const zone = useTimeZone()
-  if (reading.planFailure !== undefined) return null
   // The open end starts before any open transaction, and reports it for as long as it lasts.
   const isRelevant = (gap: Gap) => messages.liveStart === null || gap.reason !== 'open-transaction'
   if (activeSearch !== null)
     return (
       <>
         <ScanNotes scan={activeSearch} isRelevant={isRelevant} />
+        <PlanNotes scan={activeSearch} />
         {'topic' in context && !activeSearch.isRunning && (
           <KeyRejection connection={connection} topic={context.topic} query={messages.searching.search.submitted?.text ?? ''} />
         )}

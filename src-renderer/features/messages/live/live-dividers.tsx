@@ -15,7 +15,7 @@ import { texts } from '../texts.ts'
 import type { Messages } from '../use-messages.ts'
 import type { Pager } from '../reading/use-session.ts'
 import { resumeScan } from '../scan/scan-runs.ts'
-import { canContinueScan } from '../scan/scan-state.ts'
+import { canContinueScan, hasSearchedPlan } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
 import { createIsBefore } from './live-positions.ts'
 import { locateSkips, type Skip } from './open-end.ts'
@@ -70,7 +70,8 @@ function findGapBeforeLive(context: ListContext, scan: ScanResult | null, pager:
   )
   if (scan !== null) {
     const isUnfinished = scan.state.remaining?.some(it => isBeforeLive({ ...it, offset: it.fromOffset })) === true
-    if (isUnfinished && !scan.isNewestFirst)
+    // What a plan has left out has a notice of its own.
+    if (isUnfinished && !scan.isNewestFirst && !hasSearchedPlan(scan.state))
       return offer(words.gapNotSearched, canContinueScan(scan.state) ? () => resumeScan(scan.handle) : null)
   } else if (pager.session !== null && !pager.window.atEnd) {
     const isUnfinished = pager.session.partitions.some((it, index) =>

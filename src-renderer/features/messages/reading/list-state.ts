@@ -22,7 +22,7 @@ export interface OpenView {
 export interface ListState {
   /** Where reading starts. */
   readonly choice: StartChoice
-  /** A topic set is searched from its newest record only on request. By default, it follows its `SearchPlan`. */
+  /** A topic set is searched from its newest record only on request. By default, its matches are listed oldest first. */
   readonly searchesNewestFirst?: true | undefined
   /** When reading last started afresh. A range such as the last hour counts back from here. */
   readonly chosenAtMs: number
@@ -31,6 +31,10 @@ export interface ListState {
   /** Whether to show control records, such as transaction markers. */
   readonly showControl: boolean
   readonly search: Search
+  /** The record from which *Find in all topics* has started this search. */
+  readonly origin?: Required<RowPosition> | undefined
+  /** Where the search that this one refines has read its large topics. */
+  readonly aroundMs?: readonly number[] | undefined
   readonly fieldFilters: readonly FieldValueFilter[]
   /** Whether new records are added as they arrive. A tab of an earlier release has only the choice `live`, so use `isLiveList`. */
   readonly isLive?: boolean | undefined
@@ -82,6 +86,8 @@ const listState = z.object({
     submitted: z.nullable(z.extend(draftSchema, { nowMs: z.number() })),
     linked: z.optional(z.string()),
   }),
+  origin: z.optional(z.extend(recordPosition, { topic: z.string() })),
+  aroundMs: z.optional(z.array(z.number())),
   fieldFilters: z.array(z.object({ kind: z.literal('field'), field: z.string(), equals: z.nullable(fieldValue) })),
   isLive: z.optional(z.boolean()),
   liveStart: z.optional(logEnds),
@@ -95,5 +101,6 @@ const listState = z.object({
 /** Null until the visit's link has been applied. */
 export const listField = aboutRecords(
   savedField<ListState | null>('messages.list', z.nullable(listState), null, { scope: 'visit' }),
-  list => list && { ...list, chosenAtMs: Date.now(), liveStart: undefined, selected: null, isInspecting: false },
+  list =>
+    list && { ...list, chosenAtMs: Date.now(), liveStart: undefined, origin: undefined, selected: null, isInspecting: false },
 )

@@ -8,7 +8,7 @@ import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset
 import { initialChoice, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
 import { isLiveList, type ListState } from './list-state.ts'
 import { isSameData } from '../../../tab-state/same-data.ts'
-import { parseRowKey } from './row-window.ts'
+import { parseRowKey, rowKey } from './row-window.ts'
 
 type UrlBackedState = Pick<
   ListState,
@@ -18,6 +18,7 @@ type UrlBackedState = Pick<
   | 'isolation'
   | 'showControl'
   | 'search'
+  | 'origin'
   | 'fieldFilters'
   | 'openView'
   | 'isLive'
@@ -40,6 +41,7 @@ export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | unde
     isolation: view.isolation === 'read-uncommitted' ? view.isolation : undefined,
     markers: view.showControl ? 'shown' : undefined,
     ...searchToUrlState(view.search),
+    origin: view.origin && view.search.submitted !== null ? rowKey(view.origin) : undefined,
     where: fieldFiltersToUrl(view.fieldFilters),
     layout: view.openView?.name,
     // The start `live` implies that Live is on.
@@ -50,6 +52,11 @@ export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | unde
 }
 
 const isTopicName = (name: string): boolean => /^[\w.-]{1,249}$/.test(name)
+
+function parseOrigin(text = ''): Pick<ListState, 'origin'> {
+  const { topic, partition, offset } = parseRowKey(text)
+  return topic !== undefined && /^[\w.-]{1,249}:\d{1,7}:\d{1,15}$/.test(text) ? { origin: { topic, partition, offset } } : {}
+}
 
 /** Builds the view from the state in a URL. An incomplete or inverted range is ignored. */
 export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: TopicStart | undefined): ListState {
@@ -71,6 +78,7 @@ export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: 
     isolation: isolation === 'read-uncommitted' ? isolation : 'read-committed',
     showControl: markers === 'shown',
     search: searchFromUrlState(urlState ?? {}, Date.now()),
+    ...parseOrigin(urlState?.origin),
     fieldFilters: fieldFiltersFromUrl(urlState?.where),
     ...((urlState?.live !== undefined || start === 'live') && { isLive: urlState?.live !== 'off' }),
     ...(urlState?.muted !== undefined && { muted: urlState.muted.split(',').filter(isTopicName) }),

@@ -9,12 +9,11 @@ import { isLiveList, type ListProps, type ListState } from './list-state.ts'
 import { savedField, useFieldHandle, useTabState } from '../../../tab-state/tab-state.ts'
 import { clampToLaunch } from '../../../common/query-box/query-draft.ts'
 import { activeSearch } from '../scan/search.ts'
-import { type PlannedSearch, useSearchPlan } from '../topic-set/use-search-plan.ts'
 
 /** `choice` is where reading starts, and `showControl` includes control records such as transaction markers. */
 type ReadingChoices = Pick<ListState, 'choice' | 'partitions' | 'isolation' | 'showControl'>
 
-export interface MessageReading extends ReadingChoices, PlannedSearch {
+export interface MessageReading extends ReadingChoices {
   /** The choices as the main process needs them: with the decoders, and with relative times resolved. */
   readonly context: ListContext
   /** Restarts reading and searching even if nothing changed, which advances relative ranges such as the last hour. */
@@ -44,8 +43,12 @@ const newestRecords = { start: { kind: 'newest' }, untilMs: null } as const
 export function useReading(source: ListSource, { list, changeList }: ListProps): MessageReading {
   const { partitions, isolation, showControl, sorting = null } = list
   const isSetSearch = 'topics' in source && (activeSearch(list.search) !== null || list.fieldFilters.length > 0)
-  const planned = useSearchPlan(source.connection, isSetSearch ? source.topics : null, list)
-  const context = useListContext(source, { ...list, choice: planned.choice })
+  const startsAtOldest = isSetSearch && list.choice.kind === 'newest' && list.searchesNewestFirst !== true
+  const shownChoice = useMemo(
+    (): StartChoice => (startsAtOldest ? { ...list.choice, kind: 'oldest' } : list.choice),
+    [startsAtOldest, list.choice],
+  )
+  const context = useListContext(source, { ...list, choice: shownChoice })
   const isLive = isLiveList(list)
   const [releasedMuted] = useTabState(releasedMutedField)
   const muted = list.muted ?? (isLive && list.isLive === undefined ? releasedMuted : noTopics)
@@ -56,7 +59,7 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       // The matches belong to the old choices.
       clearScan(scanHandle)
       clearScan(pagesHandle)
-      const isNewestRequested = isSetSearch && choices.choice?.kind === 'newest' && planned.choice.kind !== 'live'
+      const isNewestRequested = isSetSearch && choices.choice?.kind === 'newest' && shownChoice.kind !== 'live'
       changeList(({ choice, liveStart, isInspecting, selected }) => ({
         ...choices,
         ...(choices.choice && { searchesNewestFirst: isNewestRequested || undefined, isLive: choices.choice.kind === 'live' }),
@@ -67,14 +70,14 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       }))
     }
     return {
-      ...planned,
+      choice: shownChoice,
       partitions,
       isolation,
       showControl,
       sorting,
       context,
       change,
-      choose: next => change(next === planned.choice ? {} : { choice: next }),
+      choose: next => change(next === shownChoice ? {} : { choice: next }),
       setSorting: next => changeList({ sorting: next }),
       isLive,
       setLive: next => changeList({ isLive: next, muted }),
@@ -90,7 +93,7 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       },
     }
   }, [
-    planned,
+    shownChoice,
     isSetSearch,
     partitions,
     isolation,

@@ -46,10 +46,20 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   const needsBatchMetadata = useNeedsBatchMetadata(listName)
 
   // `search` is the state of the search field. `scan` is null until a search is running.
-  const searching = useSearch(listProps, { ...reading, fields, isCleared })
+  const searching = useSearch(listProps, { context, fields, isCleared })
   const { search } = searching
   const pagesRequest = useMemo(
-    () => ('topics' in context ? { ...context, filter: null, fields, batchFacts: needsBatchMetadata, hitsMax: pageRows } : null),
+    () =>
+      'topics' in context
+        ? {
+            ...context,
+            filter: null,
+            fields,
+            batchFacts: needsBatchMetadata,
+            hitsMax: pageRows,
+            ...(context.untilMs !== null && { plan: { extent: 'range' as const } }),
+          }
+        : null,
     [context, fields, needsBatchMetadata],
   )
   const pages = useScan(pagesField, isCleared || searching.scan !== null ? null : pagesRequest)

@@ -19,7 +19,7 @@ export function buildFindEntry(context: ReadContext, row: RecordRow, cell: RowPa
   const record = { connection, topic, partition: row.partition, offset: row.offset }
   // A row has only previews, so every search starts from the record itself.
   const find = (toQuery: (detail: RecordDetail) => string | Promise<string>, fields: readonly string[] = []) =>
-    findInAllTopics(connection, bridge.call('records.detail', { ...record, keyDecoder, valueDecoder, fields }).then(toQuery))
+    findInAllTopics(record, bridge.call('records.detail', { ...record, keyDecoder, valueDecoder, fields }).then(toQuery))
   const findPart = (name: 'key' | 'value') => find(detail => loadPartQuery(record, name, detail[name]))
   const findHeader = (header: number) =>
     find(({ headers }) => loadPartQuery(record, { header }, headers[header]?.value ?? null, headers[header]?.name))

@@ -7,7 +7,7 @@ import { formatRate } from '../../../../src-main/shared/text/numbers.ts'
 import { texts } from './texts.ts'
 import {
   canContinueScan,
-  computeProgress,
+  computePlannedProgress,
   computeRate,
   countRepeatedRows,
   findExtensionStart,
@@ -17,6 +17,7 @@ import {
   type ScanRequest,
   type ScanRun,
   type ScanState,
+  type WiderExtent,
   findSurplusScans,
 } from './scan-state.ts'
 import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
@@ -53,6 +54,14 @@ export function resumeScan(handle: ScanHandle): void {
   if (scan === null || !canContinueScan(scan.state)) return
   const { request, state } = scan
   runScan(handle, request, scanReducer(state, { kind: 'resumed' }), { ranges: state.remaining && [...state.remaining] })
+}
+
+/** Searches what the plan has left out, and adds its matches. */
+export function widenScan(handle: ScanHandle, extent: WiderExtent): void {
+  const scan = handle.get()
+  const ranges = scan?.state.remaining
+  if (scan !== null && ranges)
+    runScan(handle, scan.request, scanReducer(scan.state, { kind: 'widened', extent }), { ranges: [...ranges] })
 }
 
 /** Searches the records that have arrived since, and adds their matches. */
@@ -101,11 +110,14 @@ function runScan(handle: ScanHandle, request: ScanRequest, initial: ScanState, p
   retained.set(handle.id, handle)
   const newHitsMax = Math.min(request.hitsMax ?? 1_000, rowsKeptMax - initial.rows.length)
   const hitsMax = newHitsMax + (part.ranges ? countRepeatedRows(initial) : 0)
+  const plan = choosePlan(request, initial, part)
+  // Only the first run needs to start from the origin.
+  const origin = initial === startedScan ? request.origin : undefined
   let state = initial
   void runTask({
     key: handle.id,
     title: request.filter === null ? 'loading records' : texts.scan.task(formatListTitle(request)),
-    run: signal => streamScan({ ...request, hitsMax, outlines: true, ...part }, signal),
+    run: signal => streamScan({ ...request, hitsMax, outlines: true, ...part, plan, origin }, signal),
     onChange({ phase, progress, failure }) {
       if (failure !== null) state = scanReducer(state, { kind: 'failed', failure })
       else if (phase === 'cancelled') state = scanReducer(state, { kind: 'cancelled' })
@@ -115,9 +127,15 @@ function runScan(handle: ScanHandle, request: ScanRequest, initial: ScanState, p
     },
     status() {
       const rate = computeRate(state)
-      return { fraction: computeProgress(state), detail: rate === null ? '' : formatRate(rate) }
+      return { fraction: computePlannedProgress(state), detail: rate === null ? '' : formatRate(rate) }
     },
   })
+}
+
+/** New records were requested with their count, so their run has no plan. */
+function choosePlan({ plan }: ScanRequest, { extent, plan: report }: ScanState, { after }: ScanPart): ScanRequest['plan'] {
+  if (plan === undefined || after !== undefined) return undefined
+  return { ...plan, ...(extent && { extent }), ...(report && { aroundMs: report.aroundMs }) }
 }
 
 function dropSurplusScans(): void {

@@ -13,6 +13,7 @@ import { mergeExplanations, noExplanation } from '../../../../src-main/shared/qu
 import type {
   LogEnds,
   OffsetRange,
+  PlanReport,
   QueryExplanation,
   ScanEnd,
   ScanItem,
@@ -25,6 +26,7 @@ import { plural } from '../../../../src-main/shared/text/numbers.ts'
 import { texts } from './texts.ts'
 import { type Coverage, type Gap, isFailedRead } from '../../../../src-main/contract/coverage.ts'
 import { findLastingGaps, toCoverage } from '../../../../src-main/shared/gaps.ts'
+import { countLeftOut, withoutPlanGaps } from '../../../../src-main/shared/plan-gaps.ts'
 import { compareTopicNames, inTopic, type InTopicSet, toPartitionId } from '../../../../src-main/contract/topic-set.ts'
 import { rowKey } from '../reading/row-window.ts'
 
@@ -34,7 +36,7 @@ const scanTexts = texts.scanState
 export const rowsKeptMax = 100_000
 
 export type ScanRequest = ListContext &
-  Pick<InputOf<'records.scan'>, 'hitsMax' | 'fields'> & {
+  Pick<InputOf<'topicSet.scan'>, 'hitsMax' | 'fields' | 'plan' | 'origin'> & {
     /** Null for the pages of a topic set. */
     readonly filter: InputOf<'records.scan'>['filter'] | null
   }
@@ -64,6 +66,8 @@ type ScanPhase =
   /** The scan could not start or was interrupted, for example because of an invalid filter or a lost connection. */
   | { readonly kind: 'failed'; readonly failure: Failure }
 
+export type WiderExtent = 'range' | 'log'
+
 /** The state of a scan, including all its continuations. */
 export interface ScanState {
   readonly phase: ScanPhase
@@ -84,6 +88,10 @@ export interface ScanState {
   readonly awaitsRanges: boolean
   /** The records after these offsets are new. Null until they have been looked up. */
   readonly logEnds: LogEnds | null
+  /** What the latest run's plan leaves out. It is part of `remaining`, but not of `gaps`. */
+  readonly plan: PlanReport | undefined
+  /** How far the user has asked to go beyond the request's plan. */
+  readonly extent: WiderExtent | undefined
   /** The counts of earlier runs. */
   readonly before: ScanCounts
   /** The counts of the current run. */
@@ -110,6 +118,8 @@ export const startedScan: ScanState = {
   postponed: [],
   awaitsRanges: true,
   logEnds: null,
+  plan: undefined,
+  extent: undefined,
   before: noCounts,
   now: noCounts,
   pace: null,
@@ -121,6 +131,7 @@ export type ScanEvent =
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'failed'; readonly failure: Failure }
   | { readonly kind: 'resumed' }
+  | { readonly kind: 'widened'; readonly extent: WiderExtent }
   | { readonly kind: 'extended' }
 
 export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
@@ -133,6 +144,8 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
       return withFailure(state, event.failure)
     case 'resumed':
       return withNewRun(state)
+    case 'widened':
+      return { ...withNewRun(state), plan: undefined, extent: event.extent }
     case 'extended':
       return withRunForNewRecords(state)
   }
@@ -217,10 +230,11 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
     earlyRows: progress.earlyRows ?? state.earlyRows,
     topicCount: awaitsRanges ? progress.topicCount : state.topicCount,
     logEnds: progress.logEnds ?? state.logEnds,
+    plan: progress.plan ?? state.plan,
     // A report has the counts of the whole run so far, so it replaces the previous counts.
     now: progress,
     pace: trackPace(state.pace, { done: progress.offsetsDone, tookMs: progress.tookMs }),
-    gaps: { ...state.gaps, now: progress.coverage.gaps },
+    gaps: { ...state.gaps, now: withoutPlanGaps(progress.coverage.gaps, progress.plan) },
   }
 }
 
@@ -252,6 +266,16 @@ export function computeProgress(state: ScanState): number | null {
   return hasEndedEarly ? null : 1
 }
 
+/** Like `computeProgress`, but without what the plan leaves out. */
+export function computePlannedProgress(state: ScanState): number | null {
+  if (countLeftOut(state.plan) === 0) return computeProgress(state)
+  const { offsetsDone } = totals(state)
+  return hasSearchedPlan(state) ? 1 : offsetsDone / (offsetsDone + countRemainingOffsets(state))
+}
+
+/** Whether everything that remains has been left out on purpose. */
+export const hasSearchedPlan = (state: ScanState): boolean => state.remaining !== null && countRemainingOffsets(state) === 0
+
 /** A rate that is measured over a shorter time is unreliable. */
 const rateMinDurationMs = 50
 
@@ -263,7 +287,7 @@ export const computeRate = ({ now }: ScanState): number | null =>
 export function canContinueScan(state: ScanState): boolean {
   if (state.phase.kind === 'running' || state.rows.length >= rowsKeptMax) return false
   if (state.phase.kind === 'ended' && state.phase.reason === 'filter-failed') return false
-  return !hasSearchedEverything(state)
+  return !hasSearchedPlan(state)
 }
 
 export const isAtMatchLimit = ({ phase }: ScanState): boolean => phase.kind === 'ended' && phase.reason === 'hits-reached'
@@ -271,7 +295,7 @@ export const isAtMatchLimit = ({ phase }: ScanState): boolean => phase.kind === 
 /** Returns the offsets after which a scan can be extended, or null. A forward scan must first reach the end of its range. */
 export function findExtensionStart({ request, state }: ScanRun): LogEnds | null {
   if (state.phase.kind === 'running') return null
-  return request.start.kind === 'newest' || hasSearchedEverything(state) ? state.logEnds : null
+  return request.start.kind === 'newest' || hasSearchedPlan(state) ? state.logEnds : null
 }
 
 /** Describes the error that ended the scan. Returns null if there was none, or if it is already shown as a gap. */
@@ -317,7 +341,8 @@ const describeCompletion = (state: ScanState, message: string | null): string =>
 
 const appendRemainder = (reasonText: string, state: ScanState): string => `${reasonText} ${describeRemainder(state)}`.trim()
 
-const countRemainingOffsets = ({ remaining }: ScanState): number => countOffsets(remaining ?? [])
+const countRemainingOffsets = ({ remaining, plan }: ScanState): number =>
+  Math.max(0, countOffsets(remaining ?? []) - countLeftOut(plan))
 
 /** Says how many offsets are left, and how long they will take if that can be estimated. Empty if none are left. */
 function describeRemainder(state: ScanState): string {

@@ -8,7 +8,7 @@ import { isWholeTopic, rangeText } from './scan-range.ts'
 import { resumeScan } from './scan-runs.ts'
 import {
   canContinueScan,
-  computeProgress,
+  computePlannedProgress,
   progressText,
   totals,
   partitionRanges,
@@ -29,20 +29,14 @@ import { toPartitionId } from '../../../../src-main/contract/topic-set.ts'
 const words = texts.scanState
 
 /** Shows a search's progress and what remains, with buttons to continue it. */
-export function SearchProgress({
-  scan,
-  onWholeTopic,
-}: {
-  readonly scan: ScanResult
-  readonly onWholeTopic: (() => void) | undefined
-}) {
+export function SearchProgress({ scan, onWholeTopic }: { readonly scan: ScanResult; readonly onWholeTopic: () => void }) {
   const { state, request } = scan
   // A search, also called a scan, pauses when it has found its maximum number of matches.
   const isAtLimit = state.phase.kind === 'ended' && ['hits-reached', 'range-done'].includes(state.phase.reason)
   const text = progressText(state)
   return (
     <div className={styles.line} role="group" aria-label={words.name}>
-      {scan.isRunning && <ProgressBar name={words.name} share={computeProgress(state)} className={styles.progress} />}
+      {scan.isRunning && <ProgressBar name={words.name} share={computePlannedProgress(state)} className={styles.progress} />}
       {canContinueScan(state) && (
         <Button onClick={() => resumeScan(scan.handle)}>
           {isAtLimit ? (scan.isNewestFirst ? words.older : words.newer) : words.resume}
@@ -54,7 +48,7 @@ export function SearchProgress({
         </button>
       </SearchDetails>
       <NewRecordsButton scan={scan} />
-      {onWholeTopic && !isWholeTopic(request) && (
+      {!isWholeTopic(request) && (
         <Button onClick={onWholeTopic}>{'topics' in request ? words.wholeSet : words.wholeTopic}</Button>
       )}
     </div>

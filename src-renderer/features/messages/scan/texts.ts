@@ -57,6 +57,7 @@ export const texts = {
     older: 'Search older records',
     newer: 'Search newer records',
     resume: 'Resume',
+    rest: 'Search the rest',
     wholeTopic: 'Search the whole topic',
     wholeSet: 'Search all records',
     details: 'Search details',

@@ -15,20 +15,11 @@ import { readLegacyLink } from './released-drafts.ts'
 import { withRecentSearch, toTopicKey } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
 import { cancelScan, clearScan, startScan, pinScan, scanField, type ScanHandle } from './scan-runs.ts'
-import {
-  toScanCoverage,
-  describeScanFailure,
-  startedScan,
-  type ScanRequest,
-  type ScanRun,
-  mergeRows,
-  scanReducer,
-} from './scan-state.ts'
+import { toScanCoverage, describeScanFailure, startedScan, type ScanRequest, type ScanRun, mergeRows } from './scan-state.ts'
 import { canSearch, activeSearch, listFields, searchFor, type Search } from './search.ts'
 import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
 import { useFieldHandle, useTabState } from '../../../tab-state/tab-state.ts'
 import type { ListProps } from '../reading/list-state.ts'
-import type { PlannedSearch } from '../topic-set/use-search-plan.ts'
 
 /** The hits so far. The list shows them instead of the topic's messages. */
 export interface ScanResult extends ScanRun {
@@ -60,7 +51,7 @@ export interface Searching {
   readonly scan: ScanResult | null
 }
 
-export interface SearchInput extends Pick<PlannedSearch, 'awaitsPlan' | 'planFailure'> {
+export interface SearchInput {
   /** What the view reads, and how it decodes it. */
   readonly context: ListContext
   /** The fields that the table shows as columns. The scan has to read them for each hit. */
@@ -80,14 +71,13 @@ export const useSearchOptions = () => useRemembered('scan.options', defaultOptio
  * Holds the search field's state. No event handler starts a scan directly. Instead, the scan's request is derived from the field, the
  * field filters and the read context, and `useScan` starts a scan whenever that request changes.
  */
-export function useSearch(
-  { list, changeList }: ListProps,
-  { context, fields, isCleared, awaitsPlan, planFailure }: SearchInput,
-): Searching {
-  const { search, fieldFilters } = list
+export function useSearch({ list, changeList }: ListProps, { context, fields, isCleared }: SearchInput): Searching {
+  const { search, fieldFilters, origin, aroundMs } = list
   const setSearch = (next: Search) => changeList({ search: next })
-  const setFieldFilters = (next: readonly FieldValueFilter[]) => changeList({ fieldFilters: next })
   const handle = useFieldHandle(scanField)
+  // A narrower search may match nothing in the small topics. It must still read the same parts of the large ones.
+  const keepParts = () => ({ aroundMs: handle.get()?.state.plan?.aroundMs ?? aroundMs })
+  const setFieldFilters = (next: readonly FieldValueFilter[]) => changeList({ fieldFilters: next, ...keepParts() })
   const [isSearchDue, setSearchDue] = useTabState(isSearchDueField)
   useEffect(() => {
     if (!isSearchDue) return
@@ -98,7 +88,11 @@ export function useSearch(
   const [{ hitsMax }] = useSearchOptions()
   const timeZone = useTimeZone()
   const submit = (draft: QueryDraft) => {
-    setSearch({ ...search, ...searchFor(draft, Date.now()) })
+    const isRefinement = search.submitted !== null && draft.text.includes(search.submitted.text)
+    changeList({
+      search: { ...search, ...searchFor(draft, Date.now()) },
+      ...(isRefinement ? keepParts() : { origin: undefined, aroundMs: undefined }),
+    })
     if (!canSearch(draft)) return
     // Clearing the last scan makes `useScan` start a new one, even if the request is the same as before.
     clearScan(handle)
@@ -113,13 +107,14 @@ export function useSearch(
   }, [activeQuery, search.linked, timeZone])
   const filter = useMemo(() => combineFilters([submittedFilter, ...fieldFilters]), [submittedFilter, fieldFilters])
   const queryFields = useMemo(() => listFields(activeQuery?.text ?? ''), [activeQuery?.text])
-  const request = useMemo(
-    () => (filter === null || isCleared ? null : { ...context, filter, hitsMax, fields: appendColumnPaths(fields, queryFields) }),
-    [filter, isCleared, context, hitsMax, fields, queryFields],
-  )
+  const request = useMemo((): ScanRequest | null => {
+    if (filter === null || isCleared) return null
+    const ofSet = 'topics' in context && { plan: { aroundMs: aroundMs ?? [] }, ...(origin && { origin }) }
+    return { ...context, filter, hitsMax, fields: appendColumnPaths(fields, queryFields), ...ofSet }
+  }, [filter, isCleared, context, hitsMax, fields, queryFields, aroundMs, origin])
   // An edit can deactivate the query, but `search.submitted` stays until the field is emptied. Until then, the edit may be undone.
   const keepsHits = search.submitted !== null
-  const scan = useScan(scanField, request, { keepsHits, awaitsPlan, planFailure })
+  const scan = useScan(scanField, request, { keepsHits })
   return { search, setSearch, submit, submittedFilter, fieldFilters, setFieldFilters, filter, queryFields, scan }
 }
 
@@ -143,7 +138,7 @@ export function extendSearch({ search: { draft }, submit }: Searching, term: str
 export function useScan(
   field: typeof scanField,
   request: ScanRequest | null,
-  { keepsHits, awaitsPlan, planFailure }: Partial<PlannedSearch> & { readonly keepsHits?: boolean } = {},
+  { keepsHits }: { readonly keepsHits?: boolean } = {},
 ): ScanResult | null {
   const handle = useFieldHandle(field)
   const isActiveTab = useIsActiveTab()
@@ -159,17 +154,17 @@ export function useScan(
       return
     }
     // Only a tab on screen starts a scan. Otherwise, a result that was dropped to save memory would come straight back.
-    if (!isStarted && isActiveTab && !awaitsPlan) startScan(handle, request)
-  }, [handle, request, keepsHits, isStarted, isActiveTab, awaitsPlan])
+    if (!isStarted && isActiveTab) startScan(handle, request)
+  }, [handle, request, keepsHits, isStarted, isActiveTab])
   // Until the effect has started this request's scan, `startedScan` stands in for it: a running scan without hits.
   const runState = isStarted && lastRun !== null ? lastRun.state : startedScan
   const rows = useMemo(() => mergeRows(runState.rows, runState.earlyRows), [runState.rows, runState.earlyRows])
   return useMemo(() => {
     if (request === null) return null
-    const state = planFailure ? scanReducer(runState, { kind: 'failed', failure: planFailure }) : { ...runState, rows }
+    const state = { ...runState, rows }
     const isRunning = state.phase.kind === 'running'
     const hasFailed = describeScanFailure(state) !== null || toScanCoverage(state).gaps.some(isFailedRead)
     const isNewestFirst = request.start.kind === 'newest'
     return { handle, id, request, state, rows, isRunning, hasFailed, isNewestFirst }
-  }, [handle, id, request, runState, rows, planFailure])
+  }, [handle, id, request, runState, rows])
 }

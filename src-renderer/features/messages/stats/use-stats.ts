@@ -7,6 +7,7 @@ import type { StatsTarget } from '../../../common/records/stats-target.ts'
 import { useDebounced } from '../../../widgets/use-debounced.ts'
 import { combineFilters, withoutField } from '../scan/field-filters.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
+import type { ScanResult } from '../scan/use-search.ts'
 import type { Messages } from '../use-messages.ts'
 import { memoryField, savedField, useTabState } from '../../../tab-state/tab-state.ts'
 import { aboutRecords } from '../../../common/records/record-state.ts'
@@ -47,8 +48,17 @@ export interface StatsRun {
 const topCount = 50
 const typingPauseMs = 300
 
+/** Statistics cover the same parts of large topics as the list's search. Null until it is known which those are. */
+function findPlanOfList(scan: ScanResult | null) {
+  if (scan?.request.plan === undefined) return undefined
+  const { plan, extent, remaining } = scan.state
+  if (extent !== undefined) return { extent }
+  const isUndecided = scan.isRunning && (remaining === null || (plan?.partial ?? null) !== null)
+  return isUndecided ? null : { aroundMs: plan?.partial ? plan.aroundMs : [] }
+}
+
 /** Scans the range and search of the message list for the statistics of a field. A null `target` stops the scan. */
-export function useStats({ context, reading, searching, typedFilter }: Messages, target: StatsTarget | null): StatsRun {
+export function useStats({ context, searching, typedFilter }: Messages, target: StatsTarget | null): StatsRun {
   const [restartCount, setRestartCount] = useTabState(restartCountField)
   const isTyping = useDebounced(typedFilter, typingPauseMs) !== typedFilter
   // `by` is a second field to group by. With `latest`, only the newest record of each key counts.
@@ -57,9 +67,12 @@ export function useStats({ context, reading, searching, typedFilter }: Messages,
   // filter, so that the other bars stay on screen.
   const filter = combineFilters([searching.submittedFilter, typedFilter, ...withoutField(searching.fieldFilters, by ?? field)])
   const partitions = context.partitions && [...context.partitions]
-  const shouldScan = target !== null && !isTyping && !reading.awaitsPlan
+  const plan = findPlanOfList(searching.scan)
+  const shouldScan = target !== null && !isTyping && plan !== null
   // `records.stats` ignores `round`, but any change to the input reopens the stream.
-  const input = shouldScan ? { ...context, partitions, field, by, latest, filter, top: topCount, round: restartCount } : null
+  const input = shouldScan
+    ? { ...context, partitions, field, by, latest, filter, plan, top: topCount, round: restartCount }
+    : null
   // A run is identified by its input, so its state is reset whenever the input changes.
   const id = JSON.stringify(input)
   const [storedRun, setRun] = useTabState(runField)

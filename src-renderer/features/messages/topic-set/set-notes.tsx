@@ -1,12 +1,11 @@
 // What a list of several topics says above and below its rows.
 import { useMemo } from 'react'
 import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
-import { formatBytes, formatCount, formatDuration, plural } from '../../../../src-main/shared/text/numbers.ts'
+import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
-import { Banner } from '../../../widgets/display/states.tsx'
 import { NewRecordsButton } from '../scan/new-records.tsx'
 import { resumeScan } from '../scan/scan-runs.ts'
-import { canContinueScan, computeProgress, hasSkippedTopics, toScanCoverage } from '../scan/scan-state.ts'
+import { canContinueScan, hasSearchedPlan, hasSkippedTopics, toScanCoverage } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
 import { texts } from '../texts.ts'
 import type { Messages } from '../use-messages.ts'
@@ -23,32 +22,18 @@ export function SetSearchNotes({
   readonly waits: MatchWaits
 }) {
   const { rows } = messages
-  const isPartial = scan.isRunning || (computeProgress(scan.state) !== 1 && !hasSkippedTopics(scan.state))
+  const isPartial = scan.isRunning || (!hasSearchedPlan(scan.state) && !hasSkippedTopics(scan.state))
   const lacksTopics = toScanCoverage(scan.state).gaps.some(isFailedRead)
   const { headline, detail } = useMemo(
     () => summarizeMatches(rows, waits, { isPartial, lacksTopics }),
     [rows, waits, isPartial, lacksTopics],
   )
   return (
-    <>
-      <PlanNote {...messages} />
-      {rows.length > 0 && (
-        <p className={styles.summary}>
-          <b>{headline}</b> {detail}
-        </p>
-      )}
-    </>
-  )
-}
-
-function PlanNote({ reading: { plan }, startAt }: Messages) {
-  if (!plan?.rest || plan.periodMs === null) return null
-  const { records, bytes } = plan.rest
-  const size = bytes === null ? '' : ` (about ${formatBytes(bytes)})`
-  return (
-    <Banner tone="info" actions={<Button onClick={() => startAt('oldest')}>Search all records</Button>}>
-      {`This search covers the last ${formatDuration(plan.periodMs)}. It leaves out up to ${plural(records, 'older record')}${size}.`}
-    </Banner>
+    rows.length > 0 && (
+      <p className={styles.summary}>
+        <b>{headline}</b> {detail}
+      </p>
+    )
   )
 }
 

@@ -8,6 +8,7 @@ import type { SliceOrigin } from '../../../navigation/slice-origin.ts'
 import { type ListContext, toRowContext } from '../reading/read-context.ts'
 import type { RowPosition } from '../reading/row-window.ts'
 import { filterText } from '../scan/filter-draft.ts'
+import type { ListedRow } from './chosen-rows.ts'
 import { texts } from './texts.ts'
 
 const words = texts.slice
@@ -44,6 +45,16 @@ export function toSliceOrigin(
       ...decoding.differences,
     ],
   }
+}
+
+/** For a search that has read only parts of its range. The slice would read all of it, so it gets just the period of the matches. */
+export function toSliceOfMatches(context: ListContext, filter: ScanFilter | null, listed: readonly ListedRow[]): SliceOrigin {
+  const origin = toSliceOrigin(context, filter, listed)
+  const times = listed.map(row => row.timestampMs ?? -1).sort((a, b) => a - b)
+  const [fromMs = -1] = times
+  if (fromMs < 0) return origin
+  const span = { kind: 'times', fromMs, untilMs: (times.at(-1) ?? fromMs) + 1 } as const
+  return { ...origin, span, differences: [...origin.differences, words.periodOfMatches] }
 }
 
 /** A set's topics without a match are left out, because they would arrive empty. */

@@ -190,6 +190,7 @@ export const texts = {
     droppedFilter: (filter: string) =>
       `The list also filters by ${filter}. Add that to the query, or the slice will have more records.`,
     droppedLiveRows: 'The slice ends with the range, so it lacks the records that Live has added.',
+    periodOfMatches: 'The search has read only parts of its topics, so the slice covers the period of the listed matches.',
     clearedByTime: 'The slice starts at the time of the earliest row, so it may have records from before the list was cleared.',
     droppedEndTime: 'A slice by offsets has no end time, so it may have more records than the list.',
     widerOffsets: 'A slice takes the same offsets from every partition, so it may have more records than the list.',

@@ -8,7 +8,7 @@ import { orderSelection, toExportedRows } from './chosen-rows.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
 import { type CopyOrigin, findListScope, type ListScope } from './copy-form.ts'
-import { type OpenEndFacts, toSliceOrigin } from './list-slice.ts'
+import { type OpenEndFacts, toSliceOfMatches, toSliceOrigin } from './list-slice.ts'
 import { openSliceOfList } from '../../../navigation/slice-origin.ts'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
@@ -25,6 +25,8 @@ interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
   readonly shown: readonly RowPosition[]
   /** Whether the range has matches that are not among the `listed` rows. */
   readonly isPartial?: boolean
+  /** Whether that is because the search has kept to its download budget, which reading the whole range would not. */
+  readonly isCutByPlan?: boolean
   readonly openEnd?: OpenEndFacts | undefined
   /** The list's columns and sort order, which an export can adopt. */
   readonly table: ShownTable
@@ -32,7 +34,7 @@ interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
 
 /** Exports messages to a file, imports them from one, copies them to a topic, and starts a slice of them. */
 export function TransferMenu(props: TransferMenuProps) {
-  const { context, scanFilter, selected, listed, isPartial = false, openEnd } = props
+  const { context, scanFilter, selected, listed, isPartial = false, isCutByPlan = false, openEnd } = props
   // Live would otherwise change the rows of a copy, and restart its preview, while the dialog is open.
   const [listedAtOpening, setListedAtOpening] = useState<typeof listed>(null)
   const [dialog, setDialog] = useState<'export' | 'import' | 'copy' | null>(null)
@@ -52,7 +54,13 @@ export function TransferMenu(props: TransferMenuProps) {
     ...(isSet ? [] : singleTopicEntries),
     {
       label: texts.slice.take,
-      run: () => openSliceOfList(connection, toSliceOrigin(context, scanFilter, isPartial ? null : listed, openEnd)),
+      run: () =>
+        openSliceOfList(
+          connection,
+          isCutByPlan && listed !== null
+            ? toSliceOfMatches(context, scanFilter, listed)
+            : toSliceOrigin(context, scanFilter, isPartial ? null : listed, openEnd),
+        ),
     },
   ]
   return (
@@ -89,7 +97,7 @@ type ExportScope = ListScope | 'selected-rows' | 'listed-rows'
 
 /** Asks which messages to export. */
 function ExportDialog(props: ExportDialogProps) {
-  const { context, scanFilter, selected, listed, shown, isPartial, openEnd, table, onClose } = props
+  const { context, scanFilter, selected, listed, shown, isPartial, isCutByPlan, openEnd, table, onClose } = props
   // Live keeps changing the list, but the file must have the rows that the dialog has counted.
   const [{ selectedRows, listedRows }] = useState(() => ({
     selectedRows: selected.length === 0 ? undefined : orderSelection(selected, shown),
@@ -98,7 +106,7 @@ function ExportDialog(props: ExportDialogProps) {
   const [scope, setScope] = useState<ExportScope>(() => {
     if (selectedRows !== undefined) return 'selected-rows'
     // A search that has paused may have further matches, which the listed rows would leave out.
-    const isSearchUnfinished = scanFilter !== null && isPartial === true && !openEnd?.isCleared
+    const isSearchUnfinished = scanFilter !== null && isPartial === true && isCutByPlan !== true && !openEnd?.isCleared
     return listedRows === undefined || isSearchUnfinished ? findListScope({ context, scanFilter }) : 'listed-rows'
   })
   const request =

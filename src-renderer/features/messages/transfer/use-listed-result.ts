@@ -4,6 +4,7 @@ import type { TopicSet } from '../../../../src-main/contract/topic-set.ts'
 import { useTopicSummaries } from '../../../bridge/use-topics.ts'
 import { tryCompilePattern } from '../../../navigation/topic-set.ts'
 import type { ListContext } from '../reading/read-context.ts'
+import { hasSearchedPlan } from '../scan/scan-state.ts'
 import type { Messages } from '../use-messages.ts'
 import { isSearchComplete, type ListedRow } from './chosen-rows.ts'
 import type { OpenEndFacts } from './list-slice.ts'
@@ -33,6 +34,8 @@ export function useListedResult(messages: Messages, shown: readonly ListedRow[])
   const isPartial = !areStoredRowsComplete || openEnd.skips.length > 0 || openEnd.droppedRanges.length > 0
   const openEndFacts: OpenEndFacts | undefined =
     liveStart === null ? undefined : { start: liveStart, isCleared, rows: openEnd.rows }
-  const isOffered = liveStart !== null || (scan !== null && isSearchComplete(scan))
-  return { context, listed: isOffered ? shown : null, isPartial, openEnd: openEndFacts }
+  const isCutByPlan =
+    scan !== null && scan.request.filter !== null && !scan.isRunning && !isSearchComplete(scan) && hasSearchedPlan(scan.state)
+  const isOffered = liveStart !== null || isCutByPlan || (scan !== null && isSearchComplete(scan))
+  return { context, listed: isOffered ? shown : null, isPartial, isCutByPlan, openEnd: openEndFacts }
 }

@@ -1,0 +1,155 @@
+import { expect, it } from 'vitest'
+import { createTopics } from '../../../broker-core/client/admin/topics.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { withSend } from '../../../src-main/base/with-send.ts'
+import { topicSetCalls } from '../../../src-main/contract/calls/topic-set.ts'
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import { listGaps } from '../../../src-main/contract/coverage.ts'
+import type { ScanItem } from '../../../src-main/contract/views/search.ts'
+import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
+import { browseRecords } from '../../../src-main/records/browse/browse-records.ts'
+import { scanTopicSet } from '../../../src-main/records/search/scan-loop.ts'
+import { computeTopicSetStats } from '../../../src-main/records/stats/compute-stats.ts'
+import { text } from '../../helpers/clients/broker-requests.ts'
+import { type Simulated, simulate } from '../../helpers/simulation/simulated-cluster.ts'
+
+const { signal } = new AbortController()
+const minuteMs = 60_000
+const plan = { bytesMax: 400_000 }
+const createDecoding = (topic: string) => newDecoding({ topic, key: 'auto', value: 'auto' })
+const query = (words: string) => ({ kind: 'query', text: words }) as const
+
+/** Fills ten hours: `clicks` has 2.4 MB and one record a minute, and `orders` has every tenth of its ids. Returns the time of an id. */
+async function fill({ client, env, sleep }: Simulated, getPadding: (index: number) => number = () => 4_000) {
+  await createTopics(
+    client,
+    ['clicks', 'orders'].map(name => ({ name, assignments: [[1], [2]] })),
+  )
+  await sleep(1_000)
+  const startMs = Math.floor(env.clock.nowMs()) - 600 * minuteMs
+  const producer = new KafkaProducer({ 'batch.size': 2_000 }, client)
+  const send = (topic: string, index: number, padding: number, delayMs: number) =>
+    producer.send({
+      topic,
+      partition: index % 2,
+      timestamp: startMs + index * minuteMs + delayMs,
+      value: text(JSON.stringify({ id: `O-${index}-A`, padding: 'x'.repeat(padding) })),
+    })
+  const indexes = Array.from({ length: 600 }, (_, index) => index)
+  await Promise.all([
+    ...indexes.map(index => send('clicks', index, getPadding(index), 0)),
+    ...indexes.filter(index => index % 10 === 0).map(index => send('orders', index, 0, 3 * minuteMs)),
+  ])
+  return (index: number) => startMs + index * minuteMs
+}
+
+async function scan(client: KafkaClient, input: Partial<InputOf<'topicSet.scan'>>) {
+  const items: ScanItem[] = []
+  const request = topicSetCalls['topicSet.scan'].input.parse({ connection: 'any', topics: { kind: 'all' }, plan, ...input })
+  await scanTopicSet({ client, request, signal, createDecoding, emit: item => items.push(item) })
+  const done = items.find(it => it.kind === 'done') ?? expect.unreachable()
+  const rows = items.flatMap(it => (it.kind === 'hits' ? it.rows : []))
+  return { done, rows, topics: rows.map(it => it.topic), gaps: listGaps(done.coverage) }
+}
+
+const withoutSizes = (client: KafkaClient) =>
+  withSend(client, (api, ...rest) =>
+    api.name === 'DescribeLogDirs'
+      ? Promise.reject(new KafkaClientError('CLUSTER_AUTHORIZATION_FAILED'))
+      : client.send(api, ...rest),
+  )
+
+it('reads the small topic first, and the large one around its match, in a scan, in statistics and in browse', () =>
+  simulate({}, async sim => {
+    await fill(sim)
+    const { client } = sim
+    const filter = query('O-100-A')
+    const { topics, done, gaps } = await scan(client, { filter })
+    expect(topics).toEqual(['orders', 'clicks'])
+    expect(done.bytes).toBeLessThan(100_000)
+    expect(gaps).toEqual(['clicks was searched only in part, which leaves out up to 590 records (about 2.4 MB)'])
+
+    const request = topicSetCalls['topicSet.stats'].input.parse({
+      connection: 'any',
+      topics: { kind: 'all' },
+      field: 'value.id',
+      filter,
+      plan,
+    })
+    const stats = await computeTopicSetStats({ client, signal, createDecoding, request })
+    expect([stats.recordsRead, listGaps(stats.coverage)]).toEqual([done.scanned, gaps])
+    for (const newest of [null, 5]) {
+      const printed: string[] = []
+      const selection = { ...request, newest }
+      const outcome = await browseRecords({ client, signal, createDecoding, selection }, records =>
+        Boolean(printed.push(...records.map(it => it.topic))),
+      )
+      expect([printed.toSorted(), listGaps(outcome.coverage)]).toEqual([['clicks', 'orders'], gaps])
+    }
+  }))
+
+it('reads the newest part if nothing else matches, and finds every other match in the rest', () =>
+  simulate({}, async sim => {
+    await fill(sim)
+    const filter = query('O-7-A OR O-599-A')
+    const first = await scan(sim.client, { filter })
+    expect(first.rows.map(it => it.offset)).toEqual([299])
+    expect(first.done.bytes).toBeLessThan(plan.bytesMax)
+    const rest = await scan(sim.client, { filter, ranges: [...first.done.remaining], plan: { extent: 'range' } })
+    expect([rest.rows.map(it => it.offset), rest.gaps, rest.done.remaining]).toEqual([[3], [], []])
+    expect(first.done.scanned + rest.done.scanned).toBe(660)
+  }))
+
+it('lists its origin first, even beyond the limit of matches, and reads around it', () =>
+  simulate({}, async sim => {
+    await fill(sim)
+    const origin = { topic: 'clicks', partition: 1, offset: 50 }
+    const { rows } = await scan(sim.client, { filter: query('O-101-A OR O-103-A'), origin })
+    expect(new Set(rows.map(it => it.offset))).toEqual(new Set([50, 51]))
+    expect((await scan(sim.client, { filter: query('O-'), origin, hitsMax: 1 })).rows[0]).toMatchObject(origin)
+  }))
+
+it('stops a few minutes past a time range, and finds a late record on request', () =>
+  simulate({}, async sim => {
+    const getTime = await fill(sim)
+    await new KafkaProducer({}, sim.client).send({
+      topic: 'clicks',
+      partition: 0,
+      timestamp: getTime(101),
+      value: text('O-late'),
+    })
+    const input = { filter: query('O-'), start: { kind: 'time', timestampMs: getTime(100) }, untilMs: getTime(106) } as const
+    const { rows, done, gaps } = await scan(sim.client, input)
+    expect(rows).toHaveLength(7)
+    expect(done.bytes).toBeLessThan(100_000)
+    expect(gaps).toEqual([expect.stringMatching(/^the search stopped 5 min past the end of the range.* 539 later records/)])
+    const late = await scan(sim.client, { ...input, ranges: [...done.remaining], plan: { extent: 'log' } })
+    expect([late.rows.map(it => it.value?.text), late.gaps]).toEqual([['O-late'], []])
+  }))
+
+it('measures the records itself if the brokers report no sizes, and then names no size', () =>
+  simulate({}, async sim => {
+    await fill(sim)
+    const { topics, done, gaps } = await scan(withoutSizes(sim.client), { filter: query('O-599-A') })
+    expect(topics).toEqual(['clicks'])
+    expect(done.bytes).toBeLessThan(plan.bytesMax)
+    expect(gaps).toEqual([expect.stringMatching(/^clicks was searched only in part, .* records$/)])
+  }))
+
+it('stops at the budget if the sizes mislead, and counts what that leaves out', () =>
+  simulate({}, async sim => {
+    await fill(sim, index => (index < 500 ? 0 : 60_000))
+    const { done, gaps } = await scan(sim.client, { filter: query('absent'), plan: { bytesMax: 1_000_000 } })
+    expect(done.bytes).toBeLessThan(2_200_000)
+    expect(done.plan?.partial?.records).toBe(660 - done.scanned)
+    expect(gaps).toHaveLength(1)
+  }))
+
+it('leaves nothing out of topics that fit', () =>
+  simulate({}, async sim => {
+    await fill(sim)
+    const { topics, done, gaps } = await scan(sim.client, { filter: query('O-100-A'), plan: {} })
+    expect([topics, gaps, done.remaining]).toEqual([['clicks', 'orders'], [], []])
+  }))
