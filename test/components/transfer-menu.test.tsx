@@ -1,9 +1,11 @@
-import { screen, waitFor } from '@testing-library/react'
+import { screen, waitFor, within } from '@testing-library/react'
 import type { ComponentProps } from 'react'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { fullCoverage } from '../../src-main/contract/coverage.ts'
 import { noExplanation } from '../../src-main/shared/query/explanation.ts'
 import { TransferMenu } from '../../src-renderer/features/messages/transfer/transfer-menu.tsx'
+import { useTransferRuns } from '../../src-renderer/features/messages/transfer/transfer-runs.ts'
+import type { ListContext } from '../../src-renderer/features/messages/reading/read-context.ts'
 import { neverRespond } from './harness/fake-bridge.ts'
 import { renderComponent } from './harness/render.tsx'
 
@@ -70,6 +72,31 @@ it('offers the listed rows of a topic set', async () => {
   await choose('Export…', { context: { ...range, topics: { kind: 'all' }, decoders: [] } })
   screen.getByRole('dialog', { name: 'Export all topics' })
   screen.getByRole('radio', { name: 'The 3 listed records', checked: true })
+})
+
+it('keeps the title of a list with muted topics', async () => {
+  const unmuted = { ...range, topics: { kind: 'names', names: ['a', 'b'] }, decoders: [] } satisfies ListContext
+  const { user } = await choose('Export…', { context: unmuted, source: { connection: 'local', topics: { kind: 'all' } } })
+  screen.getByRole('dialog', { name: 'Export all topics' })
+  await user.click(screen.getByRole('button', { name: 'Export' }))
+  await waitFor(() => expect(useTransferRuns.getState().runs.at(-1)?.subject).toBe('all topics'))
+})
+
+describe.each(['Export…', 'Copy to…'])('%s of a cleared or paused list', entry => {
+  it.each([
+    ['The 3 listed records', { isPartial: true, held: { captured: toRows(9, 2, 5, 10) } }],
+    ['The 3 records captured since Clear', { listed: [], held: { captured: rows } }],
+  ])('defaults to %s', async (name, props) => {
+    await choose(entry, props)
+    screen.getByRole('radio', { name, checked: true })
+  })
+
+  it('preselects nothing without rows', async () => {
+    const { user, bridge } = await choose(entry, { scanFilter: null, listed: null, held: { captured: [] } })
+    expect(within(screen.getByRole('group', { name: 'Records' })).queryByRole('radio', { checked: true })).toBeNull()
+    await user.click(within(screen.getByRole('dialog')).getByRole('button', { name: /^(Export|Copy)/ }))
+    expect(bridge.inputs('transfer.export')).toEqual([])
+  })
 })
 
 it('copies the listed rows by their offsets', async () => {

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { OutputClosed } from '../../src-main/base/process/output-closed.ts'
@@ -170,6 +171,39 @@ describe.each([
       status: 0,
       stderr: expect.stringMatching(`^Note: in ${first}, .*has been deleted.*\\n$`),
     })
+  })
+
+  it('says that its only note on undecodable records is not a final count', async () => {
+    const topic = `${prefix}-undecodable`
+    await create(topic)
+    await produce(topic, ['{}'])
+    const { lines, ended, interrupt } = follow(`${topic} --value-decoder json`, count => count === 0 && produce(topic, ['{']))
+    await expect.poll(() => lines, polling).toHaveLength(2)
+    await produce(topic, ['{'])
+    await expect.poll(() => lines, polling).toHaveLength(3)
+    interrupt()
+    expect((await ended).stderr).toMatch(/^Note: so far, 1 of the keys and values .*; more may follow without another note$/m)
+  })
+
+  it('notes uncommitted records without suggesting that later ones are committed', async () => {
+    const topic = `${prefix}-aborted`
+    await create(topic)
+    await produce(topic, ['first'])
+    const { lines, ended, interrupt } = follow(`${topic} --values`, () => undefined)
+    await expect.poll(() => lines, polling).toHaveLength(1)
+    const producer = createTestKafka(broker.bootstrap).producer({ transactionalId: topic, idempotent: true })
+    await producer.connect()
+    const transaction = await producer.transaction()
+    for (const count of [2, 3]) {
+      await transaction.send({ topic, messages: [{ value: 'open' }] })
+      await expect.poll(() => lines, polling).toHaveLength(count)
+    }
+    await transaction.abort()
+    await producer.disconnect()
+    interrupt()
+    expect((await ended).stderr).toMatch(
+      /^Note: so far, aborted or open .*; more may follow without another note; --json marks them\n$/,
+    )
   })
 
   it.each([

@@ -166,7 +166,8 @@ class SetTail {
     const seen = parts.reduce((sum, it) => sum + it.seen, 0)
     const settled = parts.flatMap(it => it.settled)
     const haveNoticesChanged = this.#updateNotices(seen > 0 ? 0 : idleCheckMs)
-    if (seen === 0 && settled.length === 0 && !haveNoticesChanged) return
+    // Positions are sent even without a match, because Clear starts a list at them.
+    if (seen === 0 && settled.length === 0 && !haveNoticesChanged && this.#unsentPositions.size === 0) return
     this.#seenTotal += seen
     const next = [...this.#unsentPositions.values()]
     this.#unsentPositions.clear()

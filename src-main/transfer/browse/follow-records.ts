@@ -58,7 +58,7 @@ export async function followRecords(
       reporter.reportGaps(item.coverage)
       reporter.reportOnce('undecodable', printer.decodeFailures.notes())
       reporter.reportOnce('poison', printer.listPoisonNotes())
-      if (settings.style !== 'json') reporter.reportOnce('uncommitted', printer.uncommitted.notes())
+      if (settings.style !== 'json') reporter.reportOnce('uncommitted', printer.uncommitted.notes(), '; --json marks them')
     }
   } catch (error) {
     if (!signal.aborted) throw error
@@ -104,8 +104,11 @@ class NoteReporter {
     this.#onNotes = onNotes
   }
 
-  reportOnce(key: string, notes: readonly string[]): void {
-    if (notes.length > 0 && addNew(this.#reported, key)) this.#onNotes({ notes, coverage: fullCoverage })
+  /** A note for each such record would flood the terminal, so the only one says that its count is not final. */
+  reportOnce(key: string, [note]: readonly string[], hint = ''): void {
+    if (note === undefined || !addNew(this.#reported, key)) return
+    const text = `so far, ${note.replace(/\.$/, '')}; more may follow without another note${hint}`
+    this.#onNotes({ notes: [text], coverage: fullCoverage })
   }
 
   reportFailure(message: string): void {

@@ -32,8 +32,15 @@ export function NoRows(props: Messages) {
   const hasSearchOrLiveFailed =
     (scan?.hasFailed === true && !hasSearchedOtherTopics(scan)) || (live !== null && live.received.problem !== null)
   if (hasSearchOrLiveFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
-  if (live !== null && !isLoading && pager.failure === null)
-    return <EmptyState title={live.received.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
+  if (live !== null && !isLoading && pager.failure === null) {
+    if (live.isPaused)
+      return <EmptyState title={words.paused}>{words.pausedHint(live.received.seenTotal - live.shown.seenTotal)}</EmptyState>
+    return live.received.isReady ? (
+      <EmptyState title={words.live}>{words.liveHint}</EmptyState>
+    ) : (
+      <EmptyState title={words.liveStarting} />
+    )
+  }
   if (isCleared) return <EmptyState title={words.cleared} />
   if (scan !== null) return <NoSearchMatches scan={scan} />
   if (pager.failure !== null) return <FailureState failure={pager.failure} onRetry={pager.retry} />

@@ -145,6 +145,8 @@ export const texts = {
   empty: {
     live: 'Waiting for new records',
     cleared: 'No new records are listed',
+    paused: 'Live is paused',
+    pausedHint: (waiting: number) => `Resume to see ${waiting === 0 ? 'new records' : plural(waiting, 'new record')}.`,
     liveStarting: 'Starting…',
     liveHint: 'New records appear here as they are produced.',
     searching: 'Nothing found yet',

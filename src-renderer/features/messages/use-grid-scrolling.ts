@@ -10,6 +10,7 @@ import { useLastDefined } from '../../widgets/use-debounced.ts'
 import type { MessageGridProps } from './grid/message-grid.tsx'
 import { isRecordLine, type Line, lineKey, type ListLines } from './grid/list-lines.ts'
 import type { RowOrder } from './grid/use-row-order.ts'
+import { useAnchoredFirstIndex, useReturnedRow } from './grid/use-returned-row.ts'
 import { openingRow, findRestoredRow } from './grid/scroll-position.ts'
 import { rowKey, positionOfRow } from './reading/row-window.ts'
 import type { Messages } from './use-messages.ts'
@@ -38,18 +39,25 @@ export function useGridScrolling(messages: ListedMessages, order: RowOrder): Gri
   const { isByColumn: isSortedByColumn, isNewestFirst, sorting } = order
   const appliedQuery = useAppliedQuery(messages)
   const sourceId = isPaging ? pager.id : (scan?.id ?? 'live')
-  const returnedRow = useReturnedRow(messages, sourceId)
+  const layoutId = `${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(sorting)}`
+  const returned = useReturnedRow(messages, sourceId, layoutId)
+  const returnedRow = returned.key
   const { opensAt, rememberSelected } = useOpeningRow(messages, { sourceId, query: appliedQuery, isNewestFirst, returnedRow })
   const isFiltered = appliedQuery !== ''
   const position = isSortedByColumn ? positionOfSortedRows : findPositionOfTimeOrderedRows(messages, opensAt, isFiltered)
   const { restoredAt, onTopRow } = useSavedScroll(messages, sourceId, isSortedByColumn)
+  const firstIndex = useAnchoredFirstIndex(position.firstIndex, returned.index)
   return {
-    gridKey: `${sourceId} ${returnedRow} ${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(sorting)}`,
+    gridKey: `${sourceId} ${returnedRow} ${layoutId}`,
     scrollProps: {
       ...position,
       ...createScrollHandlers(messages, isSortedByColumn),
-      opensAt: restoredAt ?? position.opensAt,
-      onTopRow,
+      firstIndex,
+      opensAt: returned.opensAt ?? restoredAt ?? position.opensAt,
+      onTopRow(row, hiddenShare) {
+        returned.onTopRow(row, hiddenShare)
+        onTopRow(row, hiddenShare)
+      },
     },
     rememberSelected,
   }
@@ -80,21 +88,6 @@ function useSavedScroll(messages: ListedMessages, sourceId: string, isSortedByCo
 function useAppliedQuery({ matching, unsubmittedText }: Messages): string {
   const areRowsOutdated = matching.state === 'outdated'
   return useLastDefined(areRowsOutdated ? undefined : unsubmittedText) ?? ''
-}
-
-/** When a list with an open end is read again, its two parts arrive separately. Returns the inspected row's key once that row is back. */
-function useReturnedRow({ inspected, liveStart, lines, context, fields }: ListedMessages, sourceId: string): string | null {
-  const readingId = JSON.stringify([
-    sourceId,
-    fields,
-    'topic' in context ? [context.keyDecoder, context.valueDecoder] : context.decoders,
-  ])
-  const key = inspected === null || liveStart === null ? null : rowKey(inspected)
-  const [wait, setWait] = useState({ readingId, key: null as string | null, hasReturned: false })
-  if (wait.readingId !== readingId) setWait({ readingId, key, hasReturned: false })
-  else if (!wait.hasReturned && key !== null && wait.key === key && lines.some(line => lineKey(line) === key))
-    setWait({ ...wait, hasReturned: true })
-  return wait.hasReturned ? wait.key : null
 }
 
 interface OpeningFacts {

@@ -61,6 +61,7 @@ class ListModel {
 
 const colours = ['teal', 'pink']
 const headerNames = ['h0', 'h1', 'h2', 'h3']
+const headers = Object.fromEntries(headerNames.map(name => [name, 'x']))
 /** With more, some rows would not be drawn. */
 const recordsMax = 60
 const stepCount = Number(process.env.LIST_MODEL_STEPS ?? 45)
@@ -98,7 +99,6 @@ for (const topics of [['single'], ['set-a', 'set-b', 'set-c']])
           pick(colours, (choice >> 2) + index),
         ]
         const lateMs = choice % 5 === 0 ? 3_600_000 : 0
-        const headers = Object.fromEntries(headerNames.map(name => [name, 'x']))
         const message = { key, value: colour, partition: (choice >> 4) % 2, timestamp: String(Date.now() - lateMs), headers }
         await producer.send({ topic, messages: [message] })
         model.add({ key, topic, colour })
@@ -134,7 +134,15 @@ for (const topics of [['single'], ['set-a', 'set-b', 'set-c']])
         model.catchUp()
       },
       async clear() {
-        if (!model.isLive) return
+        if (!model.isLive || (model.query !== '' && model.sent.length >= recordsMax)) return
+        // Clear starts where the tail is. Only a match shows that it has passed a partition's other records.
+        for (const topic of model.query === '' ? [] : topics)
+          for (const partition of [0, 1]) {
+            const key = `K-${model.sent.length}`
+            await producer.send({ topic, messages: [{ key, value: model.query, partition, headers }] })
+            model.add({ key, topic, colour: model.query })
+          }
+        await expectModel()
         await click(page, 'Clear')
         await expect(keyCells(page)).toHaveCount(0)
         model.choose('cleared')
@@ -266,4 +274,67 @@ test('a new column or query keeps more new rows than a page or a search has, and
   await queryInput(page).press('Enter')
   await expect(page.getByRole('search')).toContainText('1,502 found')
   await Promise.all([admin.disconnect(), producer.disconnect()])
+})
+
+test.describe('in a small window', () => {
+  test.use({ viewport: { width: 1_280, height: 720 } })
+
+  async function openLive(page: Page, address: string) {
+    await showPage(page, address)
+    await click(page, 'Live')
+    const status = page.getByRole('group', { name: 'Live tail' })
+    await expect(status.getByText('live', { exact: true })).toBeVisible()
+    return status
+  }
+
+  test('another decoder leaves the selected row where it is', async ({ page, serve }) => {
+    const kafka = createTestKafka(serve.bootstrap)
+    const [admin, producer] = [kafka.admin(), kafka.producer()]
+    await Promise.all([admin.connect(), producer.connect()])
+    await createTopics(admin, [{ topic: 'busy', numPartitions: 3, replicationFactor: 1 }])
+    await openWorkbench(page, serve.workbench)
+    const status = await openLive(page, '#/local/topic/busy/messages')
+    for (let sent = 0; sent < 2_000; sent += 400) {
+      const messages = Array.from({ length: 400 }, (_, index) => ({ key: `K-${sent + index}`, value: '{"n":1}' }))
+      await producer.send({ topic: 'busy', messages })
+      await expect(status).toContainText(`${(sent + 400).toLocaleString('en')} received`)
+    }
+    await keyCells(page).nth(7).click()
+    const selected = messagesTable(page).getByRole('row', { selected: true })
+    const before = await selected.boundingBox()
+    await click(page, 'View')
+    await page.getByRole('combobox', { name: 'Value decoder' }).click()
+    await page.getByRole('option', { name: /^Text/ }).first().click()
+    await page.getByRole('dialog', { name: 'View' }).press('Escape')
+    await expect(status).toContainText('live2,000 received')
+    await expect.poll(async () => (await selected.boundingBox())?.y).toBe(before?.y)
+    await Promise.all([admin.disconnect(), producer.disconnect()])
+  })
+
+  test('a cleared list offers what waits behind a pause, and shows the buttons of 7 topics', async ({ page, serve }) => {
+    const topics = Array.from({ length: 7 }, (_, index) => `commerce.fulfilment.shipment-status-changed.v${index}`)
+    const kafka = createTestKafka(serve.bootstrap)
+    const [admin, producer] = [kafka.admin(), kafka.producer()]
+    await Promise.all([admin.connect(), producer.connect()])
+    await createTopics(
+      admin,
+      topics.map(topic => ({ topic, numPartitions: 1, replicationFactor: 1 })),
+    )
+    await openWorkbench(page, serve.workbench)
+    await openLive(page, '#/local/messages/pattern/commerce.*')
+    await click(page, 'Clear')
+    await expect(page.getByText('Waiting for new records')).toBeVisible()
+    await page.getByRole('button', { name: /^Pause/ }).click()
+    for (const topic of topics) await producer.send({ topic, messages: [{ key: 'K', value: 'teal' }] })
+    await expect(page.getByText('Resume to see 7 new records.')).toBeVisible()
+    await click(page, 'Export and import')
+    await page.getByRole('menuitem', { name: 'Export…' }).click()
+    await expect(page.getByRole('radio', { name: 'The 7 records captured since Clear' })).toBeChecked()
+    await page.keyboard.press('Escape')
+    await page.getByRole('button', { name: /^Resume/ }).click()
+    await keyCells(page).first().click()
+    await expect(messagesTable(page).getByRole('row', { selected: true })).toBeVisible()
+    for (const topic of topics) await expect(page.getByRole('button', { name: `Mute ${topic}` })).toBeInViewport({ ratio: 1 })
+    await Promise.all([admin.disconnect(), producer.disconnect()])
+  })
 })

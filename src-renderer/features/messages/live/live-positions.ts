@@ -25,6 +25,21 @@ export function toLogEnds(positions: readonly TopicPosition[], listTopic: ListTo
   return { topicId: isSet ? null : (positions[0]?.topicId ?? null), offsets }
 }
 
+/** The tail's positions say nothing about the topics and partitions that it leaves out, so those still have to be looked up. */
+export function findClearedStart(tailEnds: LogEnds | null, muted: readonly string[], partitions: readonly number[] | null) {
+  if (tailEnds === null) return {}
+  if (muted.length === 0 && partitions === null) return { liveStart: tailEnds }
+  const offsets = tailEnds.offsets.filter(it => !muted.includes(it.topic ?? '') && (partitions?.includes(it.partition) ?? true))
+  return { clearedAt: { ...tailEnds, offsets } }
+}
+
+/** Moves the end offsets back to where the tail was at Clear. */
+export function rewindTo(ends: LogEnds, clearedAt: LogEnds | undefined): LogEnds {
+  const known = new Map(clearedAt?.offsets.map(it => [toPartitionId(it), it.offset]))
+  const offsets = ends.offsets.map(it => ({ ...it, offset: Math.min(it.offset, known.get(toPartitionId(it)) ?? Infinity) }))
+  return { ...ends, offsets }
+}
+
 /** Returns a test for the rows that precede these offsets. A partition without an offset is newer than they are. */
 export function createIsBefore(ends: LogEnds): (row: Pick<RecordRow, 'topic' | 'partition' | 'offset'>) => boolean {
   const offsets = new Map(ends.offsets.map(it => [toPartitionId(it), it.offset]))

@@ -77,6 +77,12 @@ export class OpenEndLoader {
     return this.#tail.from()
   }
 
+  /** How far the tail has read. Null unless it is running, because the positions may then be far from the log's end. */
+  findTailEnds(): LogEnds | null {
+    const isRunning = this.#end.isReady && this.#end.problem === null && !this.#isOutdated
+    return isRunning ? toLogEnds([...this.#positions.values()], this.#options.topic) : null
+  }
+
   take(received: SetTailItem): void {
     if (this.#isOutdated) return
     const item = this.#tail.take(received)

@@ -7,7 +7,7 @@ import { isLiveList, type ListProps } from '../reading/list-state.ts'
 import { type ListContext, toSetRequest } from '../reading/read-context.ts'
 import type { Pager } from '../reading/use-session.ts'
 import type { ScanResult } from '../scan/use-search.ts'
-import { toLogEnds } from './live-positions.ts'
+import { rewindTo, toLogEnds } from './live-positions.ts'
 
 interface StoredRowsEnd {
   /** Null if they say nothing about the log's end, which then has to be looked up. */
@@ -48,7 +48,9 @@ export function useLiveStart({ list, changeList }: ListProps, context: ListConte
   const needsLookup = needsStart && (isCleared || stored?.ends === null)
   const lookup = { ...toSetRequest(context), partitions: null, chosenAtMs: list.chosenAtMs }
   const onItem = (item: SetTailItem) => {
-    if (item.kind === 'ready') changeList({ liveStart: toLogEnds(item.from, 'topic' in context ? context.topic : undefined) })
+    if (item.kind !== 'ready') return
+    const ends = toLogEnds(item.from, 'topic' in context ? context.topic : undefined)
+    changeList(({ clearedAt }) => ({ liveStart: rewindTo(ends, clearedAt), clearedAt: undefined }))
   }
   const { failure } = useStream('topicSet.tail', needsLookup ? lookup : null, onItem, undefined, { whileHidden: true })
   return { start, failure: needsLookup ? failure : undefined }

@@ -13,6 +13,7 @@ import { type ListContext, toSetRequest } from '../reading/read-context.ts'
 import type { MessageReading } from '../reading/use-reading.ts'
 import type { Following } from '../reading/use-session.ts'
 import { streamScan } from '../scan/scan-runs.ts'
+import { findClearedStart } from './live-positions.ts'
 import { OpenEndLoader } from './open-end-loader.ts'
 import { emptyOpenEnd, liveRowsMax, type OpenEnd, withoutTopics } from './open-end.ts'
 
@@ -66,7 +67,7 @@ export function useLive({ reading, start, failure: startFailure, isInspecting }:
     ...viewing,
     received: failure === undefined ? received : { ...received, problem: failure.message },
     shown,
-    clear: () => reading.choose({ ...reading.choice, kind: 'live' }),
+    clear: () => reading.clear(findClearedStart(loader?.findTailEnds() ?? null, muted, context.partitions)),
     watch: toWatchRequest(context, options.filter),
   }
 }

@@ -40,6 +40,8 @@ export interface ListState {
   readonly isLive?: boolean | undefined
   /** Where Live was first switched on in this range, or where the list was cleared. */
   readonly liveStart?: LogEnds | undefined
+  /** Where the tail was at Clear, while the rest of `liveStart` is being looked up. */
+  readonly clearedAt?: LogEnds | undefined
   /** The topics of a set whose rows are hidden, and which Live does not fetch. */
   readonly muted?: readonly string[] | undefined
   readonly sorting?: Sorting | null | undefined
@@ -91,6 +93,7 @@ const listState = z.object({
   fieldFilters: z.array(z.object({ kind: z.literal('field'), field: z.string(), equals: z.nullable(fieldValue) })),
   isLive: z.optional(z.boolean()),
   liveStart: z.optional(logEnds),
+  clearedAt: z.optional(logEnds),
   muted: z.optional(z.array(z.string())),
   sorting: z.nullish(z.object({ column: z.string(), descending: z.boolean() })),
   openView: z.optional(z.object({ name: z.string(), overrides: z.record(z.string(), z.string()) })),
@@ -102,5 +105,13 @@ const listState = z.object({
 export const listField = aboutRecords(
   savedField<ListState | null>('messages.list', z.nullable(listState), null, { scope: 'visit' }),
   list =>
-    list && { ...list, chosenAtMs: Date.now(), liveStart: undefined, origin: undefined, selected: null, isInspecting: false },
+    list && {
+      ...list,
+      chosenAtMs: Date.now(),
+      liveStart: undefined,
+      clearedAt: undefined,
+      origin: undefined,
+      selected: null,
+      isInspecting: false,
+    },
 )

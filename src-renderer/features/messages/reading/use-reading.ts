@@ -20,6 +20,8 @@ export interface MessageReading extends ReadingChoices {
   readonly change: (choices: Partial<ReadingChoices>) => void
   /** Changes where reading starts. Live stays on only for the choice `live`, because it would scroll away from any other. */
   readonly choose: (choice: StartChoice) => void
+  /** Starts an empty list. Without a `liveStart`, that is looked up. */
+  readonly clear: (start: Pick<ListState, 'liveStart' | 'clearedAt'>) => void
   /** The order that the user chose. Null for the default: by time, and descending only if reading starts at the newest record. */
   readonly sorting: Sorting | null
   /** Unlike `change`, this does not restart reading. */
@@ -62,7 +64,11 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       const isNewestRequested = isSetSearch && choices.choice?.kind === 'newest' && shownChoice.kind !== 'live'
       changeList(({ choice, liveStart, isInspecting, selected }) => ({
         ...choices,
-        ...(choices.choice && { searchesNewestFirst: isNewestRequested || undefined, isLive: choices.choice.kind === 'live' }),
+        ...(choices.choice && {
+          searchesNewestFirst: isNewestRequested || undefined,
+          isLive: choices.choice.kind === 'live',
+          clearedAt: undefined,
+        }),
         // A cleared list stays cleared.
         liveStart: choice.kind === 'live' && choices.choice === undefined ? liveStart : undefined,
         chosenAtMs: Date.now(),
@@ -78,6 +84,10 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       context,
       change,
       choose: next => change(next === shownChoice ? {} : { choice: next }),
+      clear(start) {
+        change({ choice: { ...shownChoice, kind: 'live' } })
+        changeList(start)
+      },
       setSorting: next => changeList({ sorting: next }),
       isLive,
       setLive: next => changeList({ isLive: next, muted }),

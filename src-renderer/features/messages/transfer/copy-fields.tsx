@@ -25,6 +25,7 @@ export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readon
   const { context, scanFilter, selected = [] } = origin
   const range = rangeText(context, useTimeZone())
   const listedCount = listCopyableRows(origin).length
+  const capturedCount = origin.held?.captured.length ?? 0
   const renderChoice = (scope: CopyForm['scope'], text: string) => (
     <label className={styles.choice}>
       <input type="radio" name="part" checked={form.scope === scope} onChange={() => onChange({ scope })} />
@@ -45,6 +46,7 @@ export function CopiedRecords({ origin, form, onChange }: FieldsProps & { readon
       <legend>{texts.transfer.records}</legend>
       {selected.length > 0 && renderChoice('selected-rows', copyTexts.selected(selected))}
       {listedCount > 0 && renderChoice('listed-rows', texts.transfer.listed(listedCount))}
+      {capturedCount > 0 && renderChoice('captured-rows', texts.transfer.captured(capturedCount))}
       {scanFilter !== null &&
         renderChoice('search-matches', texts.transfer.matches(filterText(scanFilter), isWholeTopic(context) ? null : range))}
       {!isWholeTopic(context) && renderChoice('table-range', texts.transfer.asTable(range))}

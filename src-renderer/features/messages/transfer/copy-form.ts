@@ -20,6 +20,8 @@ export interface CopyOrigin {
   readonly selected?: readonly RowPosition[]
   /** The rows on screen, in their order, if they are the whole result. */
   readonly listed?: readonly RowPosition[] | null
+  /** Set for a cleared or paused list, whose range has more than it shows. `captured` are its rows since Clear, if some wait behind a pause. */
+  readonly held?: { readonly captured: readonly RowPosition[] } | undefined
 }
 
 /** A copy takes at most this many offset ranges, and each row is one. */
@@ -35,8 +37,15 @@ function chooseInitialScope(origin: CopyOrigin): CopyForm['scope'] {
   const { selected = [], scanFilter } = origin
   if (selected.length > 0) return 'selected-rows'
   const listedCount = listCopyableRows(origin).length
+  if (origin.held !== undefined) return findHeldScope(listedCount, origin.held.captured.length)
   const isSearchFaster = scanFilter !== null && listedCount > fetchedMatchesMax
   return listedCount === 0 || isSearchFaster ? findListScope(origin) : 'listed-rows'
+}
+
+/** A cleared or paused list never defaults to its range. Without rows, the user has to choose. */
+export function findHeldScope(listedCount: number, capturedCount: number): 'listed-rows' | 'captured-rows' | null {
+  if (listedCount > 0) return 'listed-rows'
+  return capturedCount > 0 ? 'captured-rows' : null
 }
 
 /** Which records the message list shows. `table-range` means that it is limited to some partitions, offsets or times. */
@@ -44,8 +53,8 @@ export type ListScope = 'search-matches' | 'table-range' | 'whole-topic'
 
 /** The dialog's fields. Numbers stay text until they are parsed. */
 export interface CopyForm {
-  /** Which records to copy. */
-  readonly scope: ListScope | 'selected-rows' | 'listed-rows' | 'typed-offsets'
+  /** Which records to copy. Null until the user has chosen. */
+  readonly scope: ListScope | 'selected-rows' | 'listed-rows' | 'captured-rows' | 'typed-offsets' | null
   /** This field and the two offsets only apply to the scope `typed-offsets`. An empty one sets no limit. */
   readonly partition: string
   readonly firstOffset: string
@@ -157,6 +166,10 @@ function selectRecords(origin: CopyOrigin, form: CopyForm): Partial<CopyRequest>
   const { context, scanFilter, selected = [] } = origin
   const { partitions, start, untilMs } = context
   switch (form.scope) {
+    case null:
+      return { problem: texts.transfer.noScope }
+    case 'captured-rows':
+      return { ranges: (origin.held?.captured ?? []).map(toRange) }
     case 'whole-topic':
       return {}
     case 'selected-rows':

@@ -12,6 +12,7 @@ import { TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { exportsFolderOf } from '../../../common/files/file-transfer.ts'
+import type { ListSource } from '../reading/read-context.ts'
 import { fileName, type FileFormat, type ReadingFormat, readingFormats } from './file-names.ts'
 import { ExportSummary, type ShownTable, toLayoutRequest } from './table-layout.tsx'
 import { TransferActions, TransferState } from './transfer-progress.tsx'
@@ -28,6 +29,9 @@ type FileOption = 'format' | 'path' | 'overwrite'
 
 export interface FileExportProps {
   readonly request: ExportRequest
+  /** What the dialog and the task are named after, if not the request's topics. */
+  readonly source?: ListSource
+  readonly disabledReason?: string | undefined
   /** The table that the records are exported from, if any. An export for reading follows its layout. */
   readonly table?: ShownTable
   readonly onClose: () => void
@@ -36,7 +40,7 @@ export interface FileExportProps {
 }
 
 /** Asks where to write an export, then shows the progress. The export continues if the dialog is closed. */
-export function FileExport({ request, table, onClose, children }: FileExportProps) {
+export function FileExport({ request, source = request, disabledReason, table, onClose, children }: FileExportProps) {
   const zone = useTimeZone()
   const [openedAtText] = useState(() => formatTime(Date.now(), zone))
   const [purpose, setPurpose] = useState<(typeof purposes)[number]>('reading')
@@ -52,7 +56,7 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
     // `withEnvelopes` adds each record's schema and wire format to the file, so that an import can serialize it in the same way.
     const file = { format, ...target, ...(format === 'jsonl' && { withEnvelopes: true }) }
     const layout = table === undefined ? {} : toLayoutRequest(table, format, zone)
-    if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }))
+    if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }, describeTopics(source)))
   }
   const saveAs = useAction(async () => {
     const chosenPath = await bridge.call('app.chooseSavePath', { name: path })
@@ -64,15 +68,19 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
   const showsForm = run === undefined || fileExists
   return (
     <Dialog
-      title={words.exportTitle(describeTopics(request))}
+      title={words.exportTitle(describeTopics(source))}
       isOpen
       onClose={onClose}
       widthPx={600}
-      onSubmit={() => showsForm && submit()}
+      onSubmit={() => showsForm && disabledReason === undefined && submit()}
       note={fileExists && <ExistsNote />}
       actions={
         showsForm ? (
-          <FormActions exists={fileExists} onReplace={() => start({ path: path.trim(), overwrite: true })} />
+          <FormActions
+            disabledReason={disabledReason}
+            exists={fileExists}
+            onReplace={() => start({ path: path.trim(), overwrite: true })}
+          />
         ) : (
           <TransferActions run={run} onAgain={() => setRunId(null)} onClose={onClose} />
         )
@@ -123,17 +131,18 @@ function FolderHint() {
 interface FormActionsProps {
   /** A file with this name already exists. */
   readonly exists: boolean
+  readonly disabledReason: string | undefined
   readonly onReplace: () => void
 }
 
-const FormActions = ({ exists, onReplace }: FormActionsProps) => (
+const FormActions = ({ exists, disabledReason, onReplace }: FormActionsProps) => (
   <>
     {exists && (
       <Button key="replace" tone="danger" onClick={onReplace}>
         {words.replace}
       </Button>
     )}
-    <Button key="export" tone="primary" submits>
+    <Button key="export" tone="primary" disabledReason={disabledReason} submits>
       {isDesktop() ? words.export : words.startExport}
     </Button>
   </>

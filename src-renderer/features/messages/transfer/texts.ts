@@ -16,6 +16,8 @@ export const texts = {
     records: 'Records',
     selected: describeSelected,
     listed: (count: number) => (count === 1 ? 'The listed record' : `The ${formatCount(count)} listed records`),
+    captured: (count: number) => `The ${count === 1 ? 'record' : `${formatCount(count)} records`} captured since Clear`,
+    noScope: 'Choose the records first.',
     /** `range` is null if the search is not limited. */
     matches: (filter: string, range: string | null) => `All matches of ${filter}${range === null ? '' : ` (${range})`}`,
     asTable: (range: string) => `Same range as the table: ${range}`,

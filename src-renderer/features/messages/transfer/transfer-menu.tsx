@@ -2,12 +2,12 @@ import { useState } from 'react'
 import { useReadOnlyReason } from '../../../common/cluster/connections.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Menu } from '../../../widgets/controls/menu.tsx'
-import type { ListContext } from '../reading/read-context.ts'
+import type { ListContext, ListSource } from '../reading/read-context.ts'
 import type { RowPosition } from '../reading/row-window.ts'
 import { orderSelection, toExportedRows } from './chosen-rows.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
-import { type CopyOrigin, findListScope, type ListScope } from './copy-form.ts'
+import { type CopyOrigin, findHeldScope, findListScope, type ListScope } from './copy-form.ts'
 import { type OpenEndFacts, toSliceOfMatches, toSliceOrigin } from './list-slice.ts'
 import { openSliceOfList } from '../../../navigation/slice-origin.ts'
 import { ImportDialog } from './import-dialog.tsx'
@@ -19,8 +19,10 @@ import type { ShownTable } from './table-layout.tsx'
 import styles from './transfer.module.css'
 
 /** `context` is what the message list is reading, `scanFilter` is its current search or null, and `selected` are its selected rows. */
-interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
+interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context' | 'held'>>, Pick<CopyOrigin, 'held'> {
   readonly context: ListContext
+  /** Names the list, if `context` leaves out its muted topics. */
+  readonly source?: ListSource
   /** The loaded rows, from top to bottom. */
   readonly shown: readonly RowPosition[]
   /** Whether the range has matches that are not among the `listed` rows. */
@@ -34,15 +36,15 @@ interface TransferMenuProps extends Required<Omit<CopyOrigin, 'context'>> {
 
 /** Exports messages to a file, imports them from one, copies them to a topic, and starts a slice of them. */
 export function TransferMenu(props: TransferMenuProps) {
-  const { context, scanFilter, selected, listed, isPartial = false, isCutByPlan = false, openEnd } = props
+  const { context, scanFilter, selected, listed, isPartial = false, isCutByPlan = false, openEnd, held } = props
   // Live would otherwise change the rows of a copy, and restart its preview, while the dialog is open.
-  const [listedAtOpening, setListedAtOpening] = useState<typeof listed>(null)
+  const [rowsAtOpening, setRowsAtOpening] = useState<Pick<CopyOrigin, 'listed' | 'held'>>({})
   const [dialog, setDialog] = useState<'export' | 'import' | 'copy' | null>(null)
   const { connection } = context
   const isSet = 'topics' in context
   const readOnlyReason = useReadOnlyReason(connection)
   const openCopy = () => {
-    setListedAtOpening(isPartial && !openEnd?.isCleared ? null : listed)
+    setRowsAtOpening({ listed: isPartial && held === undefined ? null : listed, held })
     setDialog('copy')
   }
   const singleTopicEntries = [
@@ -76,7 +78,7 @@ export function TransferMenu(props: TransferMenuProps) {
           context={context}
           scanFilter={scanFilter}
           selected={selected}
-          listed={listedAtOpening}
+          {...rowsAtOpening}
           onClose={() => setDialog(null)}
         />
       )}
@@ -93,25 +95,28 @@ interface ExportDialogProps extends TransferMenuProps {
   readonly onClose: () => void
 }
 
-type ExportScope = ListScope | 'selected-rows' | 'listed-rows'
+type ExportScope = ListScope | 'selected-rows' | 'listed-rows' | 'captured-rows'
 
 /** Asks which messages to export. */
 function ExportDialog(props: ExportDialogProps) {
-  const { context, scanFilter, selected, listed, shown, isPartial, isCutByPlan, openEnd, table, onClose } = props
+  const { context, scanFilter, selected, listed, shown, isPartial, isCutByPlan, held, source = context, table, onClose } = props
   // Live keeps changing the list, but the file must have the rows that the dialog has counted.
-  const [{ selectedRows, listedRows }] = useState(() => ({
+  const [{ selectedRows, listedRows, capturedRows }] = useState(() => ({
     selectedRows: selected.length === 0 ? undefined : orderSelection(selected, shown),
     listedRows: listed === null || listed.length === 0 ? undefined : toExportedRows(listed),
+    capturedRows: held?.captured.length ? { ...toExportedRows(held.captured), keepsOrder: false } : undefined,
   }))
-  const [scope, setScope] = useState<ExportScope>(() => {
+  const [scope, setScope] = useState<ExportScope | null>(() => {
     if (selectedRows !== undefined) return 'selected-rows'
+    if (held !== undefined) return findHeldScope(listed?.length ?? 0, held.captured.length)
     // A search that has paused may have further matches, which the listed rows would leave out.
-    const isSearchUnfinished = scanFilter !== null && isPartial === true && isCutByPlan !== true && !openEnd?.isCleared
+    const isSearchUnfinished = scanFilter !== null && isPartial === true && isCutByPlan !== true
     return listedRows === undefined || isSearchUnfinished ? findListScope({ context, scanFilter }) : 'listed-rows'
   })
+  const rows = { 'selected-rows': selectedRows, 'listed-rows': listedRows, 'captured-rows': capturedRows }
   const request =
-    scope === 'selected-rows' || scope === 'listed-rows'
-      ? { ...chooseExportRange(context, 'whole-topic'), rows: scope === 'selected-rows' ? selectedRows : listedRows }
+    scope === null || scope === 'selected-rows' || scope === 'listed-rows' || scope === 'captured-rows'
+      ? { ...chooseExportRange(context, 'whole-topic'), rows: scope === null ? undefined : rows[scope] }
       : { ...chooseExportRange(context, scope), filter: scope === 'search-matches' ? scanFilter : null }
   const zone = useTimeZone()
   const range = isWholeTopic(context) ? null : rangeText(context, zone)
@@ -122,11 +127,18 @@ function ExportDialog(props: ExportDialogProps) {
     </label>
   )
   return (
-    <FileExport request={request} table={table} onClose={onClose}>
+    <FileExport
+      request={request}
+      source={source}
+      disabledReason={scope === null ? words.noScope : undefined}
+      table={table}
+      onClose={onClose}
+    >
       <fieldset className={styles.choices}>
         <legend>{words.records}</legend>
         {selectedRows && renderChoice('selected-rows', words.selected(selectedRows.positions.length))}
         {listedRows && renderChoice('listed-rows', words.listed(listedRows.positions.length))}
+        {capturedRows && renderChoice('captured-rows', words.captured(capturedRows.positions.length))}
         {scanFilter !== null && renderChoice('search-matches', words.matches(filterText(scanFilter), range))}
         {range !== null && renderChoice('table-range', words.asTable(range))}
         {renderChoice('whole-topic', 'topics' in context ? words.allOfSet : words.all)}

@@ -28,6 +28,8 @@ type Progress = Omit<TransferProgress, 'path'> & Partial<TransferProgress & Copy
 export interface TransferRun extends TaskState<Progress> {
   readonly id: number
   readonly request: TransferRequest
+  /** Names the topics in titles. */
+  readonly subject: string
   /** The user has discarded the unfinished transfer, so its dialog no longer offers to resume it. */
   readonly isDismissed: boolean
 }
@@ -44,13 +46,13 @@ export const describeTopics = (source: ListSource): string =>
 
 let lastId = 0
 
-export function startTransfer(request: TransferRequest): number {
+export function startTransfer(request: TransferRequest, subject = describeTopics(request)): number {
   const id = (lastId += 1)
   // The main process knows a copy by this token, which is also unique across windows.
   const runToken = `${id}-${Math.random().toString(36).slice(2)}`
   const isCopy = request.kind === 'copy'
   void runTask({
-    title: words.task[request.kind](describeTopics(request)),
+    title: words.task[request.kind](subject),
     run: signal => openStream(request, runToken, signal),
     // A copy is stopped gracefully, so that its last report says where to resume.
     stop: isCopy ? () => void bridge.call('transfer.stopCopy', { run: runToken }).catch(() => undefined) : undefined,
@@ -60,12 +62,19 @@ export function startTransfer(request: TransferRequest): number {
     }),
     onChange(task) {
       const wasStopped = isCopy && task.phase === 'done' && task.progress?.done !== true
-      const next: TransferRun = { ...task, id, request, isDismissed: false, phase: wasStopped ? 'cancelled' : task.phase }
+      const next: TransferRun = {
+        ...task,
+        id,
+        request,
+        subject,
+        isDismissed: false,
+        phase: wasStopped ? 'cancelled' : task.phase,
+      }
       const hasJustStarted = next.phase === 'running' && next.progress === null
       if (hasJustStarted) useTransferRuns.setState(({ runs }) => ({ runs: [next, ...dropOldest(runs)] }))
       else updateRun(id, next)
-      if (next.phase === 'done') showSuccess(request, next.progress)
-      if (next.failure !== null) showFailure(request, next.failure)
+      if (next.phase === 'done') showSuccess(next)
+      if (next.failure !== null) showFailure(next, next.failure)
     },
   })
   return id
@@ -94,7 +103,7 @@ export const canContinue = (run: TransferRun): boolean => buildResumeRequest(run
 
 export function continueTransfer(run: TransferRun): number {
   dismissTransfer(run.id)
-  return startTransfer(buildResumeRequest(run) ?? run.request)
+  return startTransfer(buildResumeRequest(run) ?? run.request, run.subject)
 }
 
 export const dismissTransfer = (id: number): void => updateRun(id, { isDismissed: true })
@@ -128,7 +137,7 @@ function openStream(request: TransferRequest, runToken: string, signal: AbortSig
     : bridge.stream('transfer.import', input as InputOf<'transfer.import'>, signal)
 }
 
-function showSuccess(request: TransferRequest, last: Progress | null): void {
+function showSuccess({ request, subject, progress: last }: TransferRun): void {
   if (request.kind === 'copy')
     return void showToast({
       level: 'info',
@@ -137,7 +146,7 @@ function showSuccess(request: TransferRequest, last: Progress | null): void {
     })
   const gaps = listGaps(last?.coverage ?? fullCoverage).map(toSentence)
   const detail = last === null ? '' : [...gaps, `${formatBytes(last.bytes)} · ${last.path}`].join(' ')
-  const title = (request.kind === 'export' ? words.exported : words.imported)(last?.records ?? 0, describeTopics(request))
+  const title = (request.kind === 'export' ? words.exported : words.imported)(last?.records ?? 0, subject)
   showToast({ level: 'info', title, detail })
 }
 
@@ -146,10 +155,10 @@ export const describeOmissions = (progress: Progress | null | undefined): string
 
 export const isFileExistsError = (failure: Failure | null): boolean => failure?.reason === 'FILE_EXISTS'
 
-function showFailure(request: TransferRequest, failure: Failure): void {
+function showFailure({ request, subject }: TransferRun, failure: Failure): void {
   // The dialog asks whether to replace the file.
   if (isFileExistsError(failure)) return
-  const title = words.failedTitle[request.kind](describeTopics(request))
+  const title = words.failedTitle[request.kind](subject)
   showToast({ level: 'error', title, detail: [failure.message, failure.hint].filter(Boolean).join(' ') })
 }
 

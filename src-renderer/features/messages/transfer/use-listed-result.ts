@@ -27,7 +27,7 @@ function useUnmutedContext({ context, reading: { muted } }: Messages): ListConte
 }
 
 export function useListedResult(messages: Messages, shown: readonly ListedRow[]) {
-  const { scan, pager, liveStart, openEnd, isCleared } = messages
+  const { scan, pager, liveStart, openEnd, isCleared, live, typedFilter, reading } = messages
   const context = useUnmutedContext(messages)
   const arePagesComplete = scan === null ? pager.window.atStart && pager.window.atEnd : scan.state.remaining?.length === 0
   const areStoredRowsComplete = scan?.request.filter ? isSearchComplete(scan) : isCleared || arePagesComplete
@@ -37,5 +37,18 @@ export function useListedResult(messages: Messages, shown: readonly ListedRow[])
   const isCutByPlan =
     scan !== null && scan.request.filter !== null && !scan.isRunning && !isSearchComplete(scan) && hasSearchedPlan(scan.state)
   const isOffered = liveStart !== null || isCutByPlan || (scan !== null && isSearchComplete(scan))
-  return { context, listed: isOffered ? shown : null, isPartial, isCutByPlan, openEnd: openEndFacts }
+  const isPaused = live?.isPaused === true
+  // A typed query has not been applied to the rows that wait behind the pause.
+  const hasWaitingRows = isCleared && isPaused && typedFilter === null && live.received.seenTotal > openEnd.seenTotal
+  const captured = hasWaitingRows ? live.received.rows.filter(row => !reading.muted.includes(row.topic ?? '')) : []
+  const held = isCleared || isPaused ? { captured } : undefined
+  return {
+    context,
+    source: messages.context,
+    listed: isOffered ? shown : null,
+    isPartial,
+    isCutByPlan,
+    openEnd: openEndFacts,
+    held,
+  }
 }

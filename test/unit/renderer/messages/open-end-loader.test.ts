@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { LogEnds, ScanItem, SetTailItem } from '../../../../src-main/contract/views/search.ts'
 import { noExplanation } from '../../../../src-main/shared/query/explanation.ts'
-import { createIsBefore } from '../../../../src-renderer/features/messages/live/live-positions.ts'
+import { createIsBefore, findClearedStart, rewindTo } from '../../../../src-renderer/features/messages/live/live-positions.ts'
 import { backlogOffsetsMax, OpenEndLoader } from '../../../../src-renderer/features/messages/live/open-end-loader.ts'
 import { emptyOpenEnd } from '../../../../src-renderer/features/messages/live/open-end.ts'
 
@@ -59,6 +59,17 @@ it('lists a backlog, and starts the tail where that ends', async () => {
   expect(loader.startTail()).toEqual([position('a', 20), position('b', 10)])
   loader.take(createRowsItem([row(20)], position('a', 21)))
   expect(seen.end).toMatchObject({ rows: [row(11), row(20)], skips: [], seenTotal: 2 })
+})
+
+it('clears at the positions of a running tail, and looks up only those of muted topics', async () => {
+  const { loader, search } = createLoader(createBacklog(20))
+  await search()
+  expect(findClearedStart(loader.findTailEnds(), [], null)).toEqual({})
+  loader.take(createRowsItem([row(20)], position('a', 21)))
+  expect(findClearedStart(loader.findTailEnds(), [], null)).toEqual({ liveStart: at({ a: 21, b: 10 }) })
+  const { liveStart, clearedAt } = findClearedStart(loader.findTailEnds(), ['b'], null)
+  expect(liveStart).toBeUndefined()
+  expect(rewindTo(at({ a: 25, b: 40 }), clearedAt)).toEqual(at({ a: 21, b: 40 }))
 })
 
 it('marks a large backlog instead of searching it, unless its rows were listed before', async () => {
