@@ -34,6 +34,7 @@ async function choose(entry: string, props: Partial<ComponentProps<typeof Transf
   const rendered = await renderComponent(<TransferMenu {...defaults} {...props} />, {
     'app.info': neverRespond,
     'topics.watch': neverRespond,
+    'topicSet.export': neverRespond,
     'masking.propose': neverRespond,
     'masking.preview': neverRespond,
     'transfer.previewCopy': neverRespond,

@@ -173,7 +173,7 @@ describe.each([
     })
   })
 
-  it('says that its only note on undecodable records is not a final count', async () => {
+  it('says that its only note on poison records is not a final count', async () => {
     const topic = `${prefix}-undecodable`
     await create(topic)
     await produce(topic, ['{}'])
@@ -182,7 +182,9 @@ describe.each([
     await produce(topic, ['{'])
     await expect.poll(() => lines, polling).toHaveLength(3)
     interrupt()
-    expect((await ended).stderr).toMatch(/^Note: so far, 1 of the keys and values .*; more may follow without another note$/m)
+    expect((await ended).stderr).toMatch(
+      /^Note: so far, 1 of these records is a poison .*; more may follow without another note\n$/,
+    )
   })
 
   it('notes uncommitted records without suggesting that later ones are committed', async () => {
@@ -191,7 +193,10 @@ describe.each([
     await produce(topic, ['first'])
     const { lines, ended, interrupt } = follow(`${topic} --values`, () => undefined)
     await expect.poll(() => lines, polling).toHaveLength(1)
-    const producer = createTestKafka(broker.bootstrap).producer({ transactionalId: topic, idempotent: true })
+    const producer = createTestKafka(broker.bootstrap, { clientId: 'test' }).producer({
+      transactionalId: topic,
+      idempotent: true,
+    })
     await producer.connect()
     const transaction = await producer.transaction()
     for (const count of [2, 3]) {

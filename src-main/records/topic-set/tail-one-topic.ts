@@ -21,6 +21,7 @@ export async function* tailOneTopic(
   })
   let partitions: readonly number[] = []
   let offsets: readonly (number | null)[] = []
+  let lastNotices = ''
   const listOffsets = () => partitions.map(partition => offsets[partition] ?? 0)
   for await (const item of items) {
     if (item.kind === 'failure') {
@@ -36,7 +37,11 @@ export async function* tailOneTopic(
       yield { kind: 'ready', partitions, from: listOffsets() }
     }
     offsets = latestOffsets
-    if (item.kind === 'rows') yield { ...item, next: listOffsets() }
+    if (item.kind !== 'rows') continue
+    // Unlike a set's tail, this one sends no item just because its positions have moved.
+    const notices = JSON.stringify([item.coverage, item.explanation])
+    if (item.seen > 0 || item.settled.length > 0 || notices !== lastNotices) yield { ...item, next: listOffsets() }
+    lastNotices = notices
   }
 }
 

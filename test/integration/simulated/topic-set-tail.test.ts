@@ -87,6 +87,9 @@ it('follows new topics and partitions from their first record, even if the set s
     expect(view.items.flatMap(it => it.rows)[0]?.matchedFields).toEqual([{ field: 'id', text: 'x1' }])
     expect(view.decoded).toEqual(['a'])
     expect(view.listGaps()).toEqual([])
+    await produce(sim, 'a', { value: 'other' })
+    await sim.sleep(3_000)
+    expect(view.items.flatMap(it => it.next).findLast(it => it.topic === 'a')?.offsets).toEqual([3, 1])
   }))
 
 it('names missing, leaderless, deleted and recreated topics, which never delay the others', () =>
