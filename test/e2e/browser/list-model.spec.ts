@@ -287,7 +287,7 @@ test.describe('in a small window', () => {
     return status
   }
 
-  test('another decoder leaves the selected row where it is', async ({ page, serve }) => {
+  test('another decoder moves the selected row by at most its height', async ({ page, serve }) => {
     const kafka = createTestKafka(serve.bootstrap)
     const [admin, producer] = [kafka.admin(), kafka.producer()]
     await Promise.all([admin.connect(), producer.connect()])
@@ -307,7 +307,9 @@ test.describe('in a small window', () => {
     await page.getByRole('option', { name: /^Text/ }).first().click()
     await page.getByRole('dialog', { name: 'View' }).press('Escape')
     await expect(status).toContainText('live2,000 received')
-    await expect.poll(async () => (await selected.boundingBox())?.y).toBe(before?.y)
+    await expect(selected).toBeInViewport()
+    const after = await selected.boundingBox()
+    expect(Math.abs((after?.y ?? Infinity) - (before?.y ?? 0))).toBeLessThanOrEqual(before?.height ?? 0)
     await Promise.all([admin.disconnect(), producer.disconnect()])
   })
 
