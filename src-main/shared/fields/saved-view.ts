@@ -8,7 +8,7 @@ import { parseQuery } from '../query/parse-query.ts'
 import { listTerms } from '../query/query-node.ts'
 import { parseTime } from '../time/parse-time.ts'
 import { parseOffset } from '../text/offset-text.ts'
-import { parseFrom, parseUntil } from '../time/pasted-time.ts'
+import { parseRange } from '../time/pasted-time.ts'
 
 const defaults = {
   topic: null,
@@ -121,15 +121,14 @@ function resolveRange({ from, until, offset }: ViewRange, clock: ViewClock): Res
 }
 
 function resolveTimes(from: string | null, until: string | null, clock: ViewClock): ResolvedRange | RangeProblem {
-  const start = from === null || from === 'earliest' ? undefined : parseFrom(from, clock)
+  const { start, end } = parseRange(from === null || from === 'earliest' ? undefined : from, until ?? undefined, clock)
   if (start !== undefined && 'problem' in start) return { field: 'from', problem: start.problem }
-  const end = until === null ? undefined : parseUntil(until, clock, from ?? '')
   if (end !== undefined && 'problem' in end) return { field: 'until', problem: end.problem }
   if (start === undefined && end === undefined) return { start: { kind: 'oldest' }, untilMs: null, notes: [] }
   return {
     start: startAtTime(start?.timestampMs ?? 0),
     untilMs: end?.timestampMs ?? null,
-    notes: [...(start?.note ? [`${from}: ${start.note}`] : []), ...(end?.note ? [`${until}: ${end.note}`] : [])],
+    notes: [...(start?.note ? [`${from}: ${start.note}`] : []), ...(end?.note ? [`${until ?? from}: ${end.note}`] : [])],
   }
 }
 

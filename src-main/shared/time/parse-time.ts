@@ -3,7 +3,7 @@
 import { dayMs } from './time-units.ts'
 import { parseDurationMs } from '../text/amounts.ts'
 import { parseCalendarDate, parseIsoMs, type DateOrder } from './parse-date.ts'
-import { applyTypedZone, parseClockMs, trailingTimeOfDay } from './time-of-day.ts'
+import { applyTypedZone, classifyHyphen, isKnownZone, parseClockMs, trailingTimeOfDay } from './time-of-day.ts'
 import { resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
 
 /** A parsed time, or the reason why the input is invalid. */
@@ -13,7 +13,7 @@ export type ParsedTime =
       /** A note for the user, or null. */
       readonly note: string | null
     }
-  /** `isUnclear` is set if the date is ambiguous. */
+  /** `isUnclear` is set if the input is ambiguous. */
   | { readonly problem: string; readonly isUnclear?: true }
 
 export interface TimeParseOptions {
@@ -27,6 +27,7 @@ export interface TimeParseOptions {
 
 /** The latest time that a JavaScript Date can hold. */
 const latestMs = 8_640_000_000_000_000
+export const rangeProblem = 'this is a range: enter a single time'
 const examples = '2026-11-20 14:03:00, 20.11.2026 14:03'
 
 /**
@@ -41,6 +42,7 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
   if (cleanedText === '') return { problem: 'enter a time, such as 2026-11-20 14:03, 14:03 or -15m' }
   const parsedTime =
     parseIsoTimestamp(cleanedText) ??
+    parseAnnotatedTime(cleanedText, options) ??
     parseRelativeTime(cleanedText, options.nowMs) ??
     parseEpochTime(cleanedText) ??
     parseDateTime(cleanedText, options)
@@ -56,22 +58,28 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
  */
 export function parseTimeAfter(text: string, options: TimeParseOptions, from: string): ParsedTime {
   const { nowMs, timeZone } = options
-  const isOnlyTimeOfDay = trailingTimeOfDay.exec(text.trim())?.index === 0
+  const timeOfDay = trailingTimeOfDay.exec(stripRedundantParts(text).replace(annotation, ' $<remark>'))
   const startMs = findAbsoluteStartMs(from, options)
-  const dependsOnStart = isOnlyTimeOfDay && nowMs !== null && startMs !== undefined
-  if (!dependsOnStart) return parseTime(text, options)
-  /** A time of day is parsed as being on the day of `nowMs`, so replacing `nowMs` selects another day. */
-  const parseOnDayOf = (timestampMs: number) => parseTime(text, { ...options, nowMs: timestampMs })
+  const time = parseTime(text, options)
+  if (timeOfDay?.index !== 0 || nowMs === null || startMs === undefined || 'problem' in time) return time
+  // The day of the start is its day in the zone of the end.
+  const typedZone = timeOfDay.groups?.zone
+  const offsetMs = findOffsetMs(startMs, typedZone !== undefined && isKnownZone(typedZone) ? typedZone : timeZone)
+  const parseOnDayOf = (timestampMs: number) => parseTime(`${formatDate(timestampMs + offsetMs)}T${text.trim()}`, options)
   const timeOnStartDay = parseOnDayOf(startMs)
   if ('problem' in timeOnStartDay || timeOnStartDay.timestampMs > startMs) return timeOnStartDay
   // The time is not after the start, so it moves to the day after the start.
-  const sinceMidnightMs = (startMs + zoneOffsetMs(startMs, timeZone)) % dayMs
-  const nextMidnightMs = startMs - sinceMidnightMs + dayMs
+  const nextMidnightMs = startMs - ((startMs + offsetMs) % dayMs) + dayMs
   // If that day has not begun yet, the user has probably swapped start and end, so the time stays on the start's day.
-  if (nowMs < nextMidnightMs) return timeOnStartDay
-  // Unlike midnight, noon is on the next day even if the clocks change.
-  const nextNoonMs = nextMidnightMs + dayMs / 2
-  return parseOnDayOf(nextNoonMs)
+  return nowMs < nextMidnightMs ? timeOnStartDay : parseOnDayOf(nextMidnightMs)
+}
+
+const formatDate = (asUtc: number): string => new Date(Math.min(asUtc, latestMs)).toISOString().slice(0, 'YYYY-MM-DD'.length)
+
+/** `zone` is an offset, an abbreviation or an IANA name. */
+function findOffsetMs(timestampMs: number, zone: string): number {
+  const applied = applyTypedZone(0, zone)
+  return zone.includes('/') || 'problem' in applied ? zoneOffsetMs(timestampMs, zone) : -applied.timestampMs
 }
 
 /** Returns undefined if the start of a range is invalid, or is relative like `-2d`. */
@@ -87,20 +95,56 @@ function findAbsoluteStartMs(from: string, options: TimeParseOptions): number | 
  */
 export function parseEndTime(text: string, options: TimeParseOptions, from = ''): ParsedTime {
   const parsed = parseTimeAfter(text, options, from)
-  const date = parseCalendarDate(resolveDayName(stripRedundantParts(text), options), options.dateOrder ?? null)
+  const plainText = resolveDayName(stripRedundantParts(text), options)
+  const date = parseCalendarDate(plainText.replace(annotation, ''), options.dateOrder ?? null)
   // Text that includes a time of day does not parse as a calendar date.
   const isDateOnly = 'asUtc' in date
-  return 'problem' in parsed || !isDateOnly ? parsed : resolveLocalTime(date.asUtc + dayMs, options.timeZone)
+  if ('problem' in parsed || !isDateOnly) return parsed
+  return parseTime(formatDate(date.asUtc + dayMs) + (annotation.exec(plainText)?.[0] ?? ''), options)
 }
 
-/** Removes extra spaces, the console consumer's `CreateTime:`, the weekday, a zone name in brackets, and the German `Uhr`. */
+/** Removes extra spaces, the console consumer's `CreateTime:`, the weekday and the German `Uhr`, none of which changes the time. */
 const stripRedundantParts = (text: string): string =>
   text
     .replaceAll(/\s+/g, ' ')
     .trim()
     .replace(/^(?:CreateTime|LogAppendTime):/, '')
     .replace(/^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? /i, '')
-    .replace(/ ?(?:\([^()]*\)|\[[A-Za-z_+\-/0-9]+\]|Uhr)$/, '')
+    .replace(/ ?Uhr$/, '')
+
+/** `(UTC-05:00)` or `[Europe/Berlin]`, at the end of a time. */
+const annotation = / ?[([](?<remark>[^()[\]]*)[)\]]$/
+const harmlessRemark =
+  /^(?:.+ ago|local(?: time)?|today|yesterday|(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?)$/i
+
+/** Applies a zone in brackets. Any other remark is rejected unless it can't change the time. */
+function parseAnnotatedTime(text: string, options: TimeParseOptions): ParsedTime | undefined {
+  const match = text.endsWith(')') || text.endsWith(']') ? annotation.exec(text) : null
+  if (match === null) return undefined
+  const remark = match.groups?.remark?.trim().replace(/^(UTC|GMT) (?=[+\-−])/, '$1') ?? ''
+  const timeText = text.slice(0, match.index)
+  const time = annotation.test(timeText) ? describeInvalidTime(options) : parseTime(timeText, options)
+  if ('problem' in time || harmlessRemark.test(remark)) return time
+  const timeOfDay = trailingTimeOfDay.exec(normalizeDateTimeOrder(timeText))
+  const ownZone = timeOfDay?.groups?.zone
+  const unclear = { problem: `can't apply “${remark}”: remove it, or write a time zone such as +01:00 or Europe/Berlin` }
+  const isExact =
+    ownZone === undefined
+      ? (parseEpochTime(timeText) ?? parseRelativeTime(timeText, options.nowMs)) !== undefined
+      : /\d|^(?:Z|UTC)$/i.test(ownZone)
+  // A name only describes an exact time, as in `GMT+0800 (China Standard Time)`. An offset, a clock or PM could contradict it.
+  if (isExact && !/^(?:UTC|GMT)?[+\-−]\d|\d:\d\d|^[ap]\.?m\.?$/i.test(remark)) return time
+  if (!isKnownZone(remark)) return unclear
+  if (ownZone === undefined) {
+    if (isExact) return time
+    return parseTime(
+      `${normalizeDateTimeOrder(timeText)}${timeOfDay === null ? ' 00:00' : ''} ${remark.replace(/^[-−]/, 'UTC-')}`,
+      options,
+    )
+  }
+  const agrees = findOffsetMs(time.timestampMs, ownZone) === findOffsetMs(time.timestampMs, remark)
+  return agrees ? time : { problem: `the time zones ${ownZone} and ${remark} differ: remove one` }
+}
 
 /** Replaces `today` or `yesterday` with its date. */
 function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): string {
@@ -108,7 +152,7 @@ function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): st
   return text.replace(/^(?:today|yesterday)\b(?: at\b)?/i, dayName => {
     const daysAgo = /^yesterday/i.test(dayName) ? 1 : 0
     const localMs = nowMs + zoneOffsetMs(nowMs, timeZone) - daysAgo * dayMs
-    return new Date(localMs).toISOString().slice(0, 'YYYY-MM-DD'.length)
+    return formatDate(localMs)
   })
 }
 
@@ -124,6 +168,9 @@ function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | und
   if (nowMs === null) return undefined
   if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
   const duration = findRelativeDuration(text)
+  // In Grafana and Kibana, `M` is a month.
+  if (duration !== undefined && /^[\d. ]+M$/.test(duration))
+    return { problem: 'M could mean months or minutes: write days or minutes, such as -30d or -1m', isUnclear: true }
   const beforeMs = duration === undefined ? undefined : parseDurationMs(duration, 'decimal').value
   return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: null }
 }
@@ -169,7 +216,17 @@ function parseDateTime(typedText: string, options: TimeParseOptions): ParsedTime
   if (midnightAsUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
   const asUtc = midnightAsUtc + timeMs
   const typedZone = timeOfDay?.groups?.zone
-  return typedZone === undefined ? resolveLocalTime(asUtc, options.timeZone) : applyTypedZone(asUtc, typedZone)
+  if (timeOfDay === null || typedZone === undefined) return resolveLocalTime(asUtc, options.timeZone)
+  // Files have no ranges.
+  const hyphen = options.nowMs === null ? undefined : classifyHyphen(timeOfDay)
+  if (hyphen === 'range') return { problem: rangeProblem }
+  if (hyphen === 'ambiguous')
+    return {
+      problem: `${typedZone} could be the end of a range or a UTC offset: write “to ${typedZone.slice(1)}” or “UTC${typedZone}”`,
+      isUnclear: true,
+    }
+  const time = applyTypedZone(asUtc, typedZone)
+  return hyphen === 'offset' && 'note' in time ? { ...time, note: `reading ${typedZone} as a UTC offset` } : time
 }
 
 const describeInvalidTime = ({ nowMs }: TimeParseOptions): ParsedTime => ({

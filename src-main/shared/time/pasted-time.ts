@@ -1,97 +1,193 @@
 // Reads the ends of a time range, which are often pasted from a log. Queries and imports use only `parseTime`, for which a log line or a
 // date without a year is just text.
-import { type ParsedTime, parseEndTime, parseTime, type parseTimeAfter, type TimeParseOptions } from './parse-time.ts'
-import { applyTypedZone } from './time-of-day.ts'
+import { parseDurationMs } from '../text/amounts.ts'
+import { dayWithoutYear, findOwnField, findTimeInLine, findZoneField, listFields, removeDecoration } from './log-line.ts'
+import {
+  type ParsedTime,
+  parseEndTime,
+  parseTime,
+  type parseTimeAfter,
+  rangeProblem,
+  type TimeParseOptions,
+} from './parse-time.ts'
+import { trailingTimeOfDay } from './time-of-day.ts'
 import { dayMs } from './time-units.ts'
 
+/** An end is undefined if it is open. */
+interface ParsedRange {
+  readonly start: ParsedTime | undefined
+  readonly end: ParsedTime | undefined
+}
+
+/** Parses both ends of a range. `from` may itself be a range, whose end `until` must then match. */
+export function parseRange(
+  from: string | undefined,
+  until: string | undefined,
+  options: TimeParseOptions,
+  parseEnd: typeof parseTimeAfter = parseEndTime,
+): ParsedRange {
+  const range = from === undefined ? undefined : splitRange(from, options)
+  if (range !== undefined && 'problem' in range) return { start: range, end: undefined }
+  const startText = range?.from ?? from
+  const start = startText === undefined ? undefined : parseFrom(startText, options)
+  const end = until === undefined ? undefined : parseUntil(until, options, startText ?? '', parseEnd)
+  if (range === undefined || start === undefined || 'problem' in start) return { start, end }
+  const pastedEnd = parseUntil(range.until, options, range.from, parseEnd)
+  if ('problem' in pastedEnd) return { start: pastedEnd, end }
+  if (pastedEnd.timestampMs <= start.timestampMs) return { start: { problem: 'the range ends before it begins' }, end }
+  const conflicts = end !== undefined && 'timestampMs' in end && end.timestampMs !== pastedEnd.timestampMs
+  return {
+    start,
+    end: conflicts ? { problem: `the start is a range that ends at ${range.until}: remove one of the ends` } : (end ?? pastedEnd),
+  }
+}
+
+/** Parses a single time, and rejects a range. */
 export const parseFrom = (text: string, options: TimeParseOptions): ParsedTime =>
-  parsePasted(rewriteTime(text, options), plainText => parseTime(plainText, options))
+  splitRange(text, options) === undefined
+    ? parsePasted(rewriteTime(text, options), plainText => parseTime(plainText, options))
+    : { problem: rangeProblem }
 
 /** `from` is the start of the range as it was typed, or empty. */
-export function parseUntil(
-  text: string,
-  options: TimeParseOptions,
-  from: string,
-  parseEnd: typeof parseTimeAfter = parseEndTime,
-): ParsedTime {
+function parseUntil(text: string, options: TimeParseOptions, from: string, parseEnd: typeof parseTimeAfter): ParsedTime {
+  if (splitRange(text, options) !== undefined) return { problem: 'this is a range: enter it as the start, which sets both ends' }
   const plainFrom = rewriteTime(from, options).text
   const start = parseTime(plainFrom, options)
   const rewritten = rewriteTime(text, options, 'problem' in start ? undefined : start.timestampMs)
   return parsePasted(rewritten, plainText => parseEnd(plainText, options, plainFrom))
 }
 
+type SplitRange = { readonly from: string; readonly until: string } | { readonly problem: string }
+
+const rangeSeparator = / (?:to|until|through|and) | ?(?:->|--|\.{2,3}|[-−–—→~/]) ?/gi
+/** Longer text is a log line. */
+const rangeCharsMax = 200
+
+/** Returns the texts of both ends, each complete in itself, or undefined if the text is not a range. */
+export function splitRange(pasted: string, options: TimeParseOptions): SplitRange | undefined {
+  const parseWhole = (text: string): ParsedTime => {
+    const rewritten = rewriteTime(text, options)
+    return rewritten.note === undefined ? parsePasted(rewritten, it => parseTime(it, options)) : { problem: '' }
+  }
+  const whole = parseWhole(pasted)
+  if ('timestampMs' in whole) return undefined
+  const text = pasted.replaceAll(/\s+/g, ' ').trim()
+  const isTime = (end: string): boolean => {
+    const parsed = parseWhole(end)
+    return 'timestampMs' in parsed || parsed.isUnclear === true
+  }
+  const copied = findCopiedRange(text)
+  if (copied !== undefined && (isTime(copied.from) || isTime(copied.until)))
+    return { from: addZone(copied.from, copied.zone), until: addZone(copied.until, copied.zone) }
+  if (whole.isUnclear || text.length > rangeCharsMax) return undefined
+  const bare = text.replace(/^(?:from|between) /i, '')
+  for (const { 0: separator, index } of bare.matchAll(rangeSeparator)) {
+    const [from, until] = [bare.slice(0, index), bare.slice(index + separator.length)]
+    if (isTime(from) && isTime(until)) return shareClockParts(rewriteEnd(from), rewriteEnd(until))
+    // An ISO 8601 interval may have a duration in place of one end.
+    const [duration, time] = from.startsWith('P') ? [from, until] : [until, from]
+    const durationMs = separator === '/' && duration.startsWith('P') ? parseDurationMs(duration).value : undefined
+    const anchor = durationMs === undefined ? undefined : parseWhole(time)
+    if (durationMs === undefined || anchor === undefined || 'problem' in anchor) continue
+    const other = new Date(anchor.timestampMs + (time === from ? durationMs : -durationMs)).toJSON() ?? duration
+    return time === from ? { from, until: other } : { from: other, until: new Date(anchor.timestampMs).toJSON() }
+  }
+  return undefined
+
+  function rewriteEnd(end: string): string {
+    const rewritten = rewriteTime(end, options)
+    // The year is assumed later, together with its note.
+    return (rewritten.assumedYear === undefined ? rewritten.text : rewritten.text.replace(` ${rewritten.assumedYear}`, '')).trim()
+  }
+}
+
+/** Reads the JSON that Grafana copies, and the URLs of Grafana and Kibana. */
+function findCopiedRange(text: string) {
+  const decoded = text.replaceAll(/%([2-7][\dA-F])/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
+  const fields = listFields(decoded.replace(/\(from:'?([^,']+)'?,to:'?([^)']+)'?\)/, ' from="$1" to="$2" '))
+  const [from, until] = ['from', 'to'].map(name => fields.find(it => it.name === name))
+  const isLogLine =
+    findOwnField(fields) !== undefined || /\d:\d\d/.test(decoded.slice(0, fields[0]?.index).replace(/^https?:\S*/, ''))
+  if (from === undefined || until === undefined || isLogLine) return undefined
+  // Ids, such as those of two accounts, can look like Unix timestamps in seconds.
+  return /^\d{1,12}$/.test(from.value) && fields.length > 2
+    ? undefined
+    : { from: from.value, until: until.value, zone: findZoneField(fields) }
+}
+
+const addZone = (time: string, zone: string | undefined): string => (zone === undefined ? time : `${time} (${zone})`)
+
+/** A zone or PM that only one end has applies to both, as in `9:15-9:30 PM UTC`. */
+function shareClockParts(from: string, until: string): SplitRange {
+  const [start, end] = [splitClock(from), splitClock(until)]
+  if (start.isClockOnly && !end.isClockOnly && /\d{4}|[a-z]{3} \d/i.test(end.text.slice(0, end.clockIndex)))
+    return { problem: 'only the end of the range has a date: add it to the start' }
+  const sharesMeridiem = start.needsMeridiem ? end.meridiem !== undefined : end.needsMeridiem && start.meridiem !== undefined
+  if (sharesMeridiem && (!end.isClockOnly || start.halfDayMinutes > end.halfDayMinutes))
+    return { problem: 'only one end of the range has AM or PM: add it to the other' }
+  const complete = (own: typeof start, other: typeof start): string => {
+    const meridiem = sharesMeridiem && own.needsMeridiem ? ` ${other.meridiem}` : ''
+    return addZone(own.text + meridiem, own.zone ?? other.zone)
+  }
+  return {
+    from: start.zone && !start.needsMeridiem ? from : complete(start, end),
+    until: end.zone && !end.needsMeridiem ? until : complete(end, start),
+  }
+}
+
+/** `text` is the time without its zone. */
+function splitClock(time: string) {
+  const [, plain = time, bracketedZone] = /^(.*?) ?[([]([^()[\]]*)[)\]]$/.exec(time) ?? []
+  const clock = trailingTimeOfDay.exec(plain.replace(/^(\d{8}T)(\d\d)(\d\d)(\d\d)/, '$1$2:$3:$4'))
+  const { hour, minute, meridiem, zone } = clock?.groups ?? {}
+  return {
+    text: zone === undefined ? plain : plain.slice(0, -zone.length).trim(),
+    zone: zone !== undefined && bracketedZone?.includes('/') !== true ? zone : bracketedZone,
+    meridiem,
+    clockIndex: clock?.index,
+    isClockOnly: clock?.index === 0,
+    needsMeridiem:
+      zone === undefined || !/^[Z+\-−]/.test(zone) ? meridiem === undefined && Number(hour) >= 1 && Number(hour) <= 12 : false,
+    halfDayMinutes: (Number(hour) % 12) * 60 + Number(minute),
+  }
+}
+
 interface RewrittenTime {
   /** In a form for `parseTime`. */
   readonly text: string
   readonly assumedYear?: number
-  readonly ignoresRest?: boolean
+  /** Says what was left out. */
+  readonly note?: string | undefined
+  readonly problem?: string
 }
 
-function parsePasted({ text, assumedYear, ignoresRest }: RewrittenTime, parse: (text: string) => ParsedTime): ParsedTime {
-  const parsed = parse(text)
+function parsePasted({ text, assumedYear, note, problem }: RewrittenTime, parse: (text: string) => ParsedTime): ParsedTime {
+  const parsed = problem === undefined ? parse(text) : { problem }
   if ('problem' in parsed) return parsed
-  const notes = [
-    assumedYear && `assuming the year ${assumedYear}`,
-    ignoresRest && 'ignoring the text after the time',
-    parsed.note,
-  ]
+  const notes = [assumedYear && `assuming the year ${assumedYear}`, note, parsed.note]
   return { ...parsed, note: notes.filter(Boolean).join('; ') || null }
 }
 
-/** Only the start of a log line can be its time. */
-const lineCharsMax = 200
+/** Keeps typing responsive if a whole file is pasted. */
+const lineCharsMax = 20_000
 
 function rewriteTime(pasted: string, options: TimeParseOptions, startMs?: number): RewrittenTime {
-  if (!('problem' in parseTime(pasted, options))) return { text: pasted }
-  const line = removeDecoration(pasted.trim().slice(0, lineCharsMax))
-  const { date, time, ignoresRest } = splitLine(line) ?? { date: line, time: '', ignoresRest: false }
+  const plain = parseTime(pasted.slice(0, lineCharsMax), options)
+  if ('timestampMs' in plain || plain.isUnclear) return { text: pasted }
+  const line = pasted.slice(0, lineCharsMax)
+  const found = findTimeInLine(line, options) ?? { date: removeDecoration(line), time: '' }
+  if ('problem' in found) return { text: '', problem: found.problem }
+  const { date, note } = found
+  // The time itself may have been cut off, and lost its zone.
+  if (line !== pasted && line.slice(-rangeCharsMax).includes(found.time || date))
+    return { text: '', problem: 'too long: paste only the time' }
+  const hasZone = /[)\]]$/.test(found.time || date)
+  const time = hasZone ? found.time : addZone(found.time, findZoneField(listFields(line.replaceAll(/\s+/g, ' '))))
   const { nowMs } = options
-  if (nowMs === null || !dayWithoutYear.test(date)) return { text: `${date} ${time}`, ignoresRest }
+  if (nowMs === null || !dayWithoutYear.test(date)) return { text: `${date} ${time}`, note }
   const formatIn = (year: number) => `${date} ${year} ${time}`
   const assumedYear = chooseYear(year => parseTime(formatIn(year), options), nowMs, startMs)
-  return { text: formatIn(assumedYear), assumedYear, ignoresRest }
-}
-
-const dayWithoutYear = /^(?:[a-z]{3,9},? )?(?:[a-z]{3,9}\.? \d\d?(?:st|nd|rd|th)?|\d\d? [a-z]{3,9})$/i
-const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
-
-const removeDecoration = (text: string): string =>
-  text
-    .replaceAll(/\s+/g, ' ')
-    // Syslog's priority and version, Kibana's field name, an opening quote or bracket, and Cisco's asterisk.
-    .replace(/^(?:<\d{1,3}>(?:1 )?|(?:\{.*?)?"?@timestamp"?:? ?)?["'[*]?/, '')
-    .replace(/["'\],]+$/, '')
-    .replace(/ ?@ ?(?=\d\d?:)| at (?=\d\d?:)/, ' ')
-    // Kubernetes starts a line with its level, month and day: `I1103`.
-    .replace(/^[IWEF](0[1-9]|1[0-2])(\d\d) /, (_, month: string, day: string) => `${months[Number(month) - 1]} ${day} `)
-
-const logLine =
-  /^(.{5,32}?)[T ,:]+(\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?[ap]m\b)?(?:Z|[+-]\d\d(?::?\d\d)?)?)(?=$|[ "'\]]|[:,] |:$)(.*)/i
-
-/** Includes unknown zones such as `IST`, which must be rejected instead of being taken for a host name. */
-const isZoneLike = (word: string): boolean =>
-  /^(?:[A-Z]{1,4}[TKZ]|WIB|WITA|[A-Z]\w+\/[A-Z][\w/-]+)$/.test(word) || !('problem' in applyTypedZone(0, word))
-
-/** Finds the date and the time at the start of a line. The zone and the year may follow the clock, in either order. */
-function splitLine(line: string) {
-  const [, day, clock, tail] = logLine.exec(line) ?? []
-  if (day === undefined || clock === undefined || tail === undefined) return undefined
-  const parts = { date: day, time: clock }
-  let hasZone = /[Z+-]/i.test(clock)
-  let rest = tail
-  for (;;) {
-    const [match = '', word = ''] = /^ ([^ "'\],]*[^ "'\],:])/.exec(rest) ?? []
-    // In a line from Kubernetes, the number before `main.go:12]` is a thread id.
-    const isYear = dayWithoutYear.test(parts.date) && /^20\d\d$/.test(word) && !/^ \d+ \S+:\d+\]/.test(rest)
-    if (isYear) parts.date += ` ${word}`
-    else if (!hasZone && isZoneLike(word)) {
-      parts.time += ` ${word}`
-      hasZone = true
-    } else break
-    rest = rest.slice(match.length)
-  }
-  const mayNameZone = /^ (?:[a-z]+ ){1,3}time$/i.test(rest) || (/^ \S+$/.test(rest) && !dayWithoutYear.test(day))
-  return mayNameZone && !hasZone ? undefined : { ...parts, ignoresRest: /\w/.test(rest) }
+  return { text: formatIn(assumedYear), assumedYear, note }
 }
 
 /** The next 29 February can be this far away. */

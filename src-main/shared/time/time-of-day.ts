@@ -44,7 +44,7 @@ const zoneHours: Readonly<Record<string, number>> = {
 }
 
 /** `+02:00`, `-0500` or `GMT+2`. The sign may also be a typographic minus. */
-const zoneOffsetPattern = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>\d{1,2}):?(?<minutes>\d\d)?$/i
+const zoneOffsetPattern = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>0?\d|1[0-8]):?(?<minutes>[0-5]\d)?$/i
 
 /**
  * Converts a date and time in the typed zone to a timestamp. `asUtc` is the timestamp that they would have in UTC. For example, 11:42 UTC
@@ -60,4 +60,29 @@ export function applyTypedZone(asUtc: number, zone: string): ReturnType<typeof r
   if (hours !== undefined) return { timestampMs: asUtc - hours * hourMs, note: null }
   if (zone.includes('/') && isTimeZone(zone)) return resolveLocalTime(asUtc, zone)
   return { problem: `unknown time zone “${zone}”: use +01:00 or Europe/Berlin, for example` }
+}
+
+export const isKnownZone = (word: string): boolean => !('problem' in applyTypedZone(0, word))
+
+/** Includes unknown zones such as `IST`, which must be rejected instead of being taken for a host name. */
+export const isZoneLike = (word: string): boolean =>
+  /^(?:[A-Z]{1,4}[TKZ]|WIB|WITA|[A-Z]\w+\/[A-Z][\w/-]+|(?:UTC|GMT)[+\-−].*|[+\-−]\d\d?:?\d\d)$/.test(word) || isKnownZone(word)
+
+/** The offsets west of UTC that some time zone has. */
+const westernOffset = /^(?:(?:0\d|1[0-2]):00|0[239]:30)$/
+
+/**
+ * Tells how to read `10:15-10:30`, which has the same form as a time with a UTC offset. Returns undefined if the text can't be a range.
+ * `timeOfDay` is a match of `trailingTimeOfDay`.
+ */
+export function classifyHyphen(timeOfDay: RegExpExecArray): 'range' | 'offset' | 'ambiguous' | undefined {
+  const { hour = '', minute = '', second, zone = '' } = timeOfDay.groups ?? {}
+  const end = /^[-−](\d\d?:\d\d)$/.exec(zone)?.[1]?.padStart(5, '0')
+  if (end === undefined || /^T/i.test(timeOfDay[0])) return undefined
+  const hasDate = timeOfDay.index > 0
+  if (!westernOffset.test(end)) return 'range'
+  if (second !== undefined) return undefined
+  const isAscending = end > `${hour.padStart(2, '0')}:${minute}`
+  if (hasDate) return isAscending ? 'ambiguous' : 'offset'
+  return isAscending ? 'range' : 'ambiguous'
 }

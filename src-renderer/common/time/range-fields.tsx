@@ -1,8 +1,10 @@
 import { useState } from 'react'
+import { splitRange } from '../../../src-main/shared/time/pasted-time.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { setPreferences, usePreferences } from '../../preferences/preferences.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { TimeZoneSelect } from '../../widgets/controls/time-zone-select.tsx'
-import type { TypedTimes } from './range-text.ts'
+import { parseEnds, type TypedTimes } from './range-text.ts'
 import { texts } from './texts.ts'
 import { TimeInput } from './time-field.tsx'
 import styles from './time.module.css'
@@ -18,10 +20,16 @@ export function RangeFields({ current, onApply }: RangeFieldsProps) {
   const chosenZone = usePreferences(state => state.preferences.timeZone)
   const [editedTexts, setEditedTexts] = useState<Partial<TypedTimes>>({})
   const [problem, setProblem] = useState<string | null>(null)
-  const times = { ...current, ...editedTexts }
+  const zone = useTimeZone()
+  const findRange = (text: string) => splitRange(text, { timeZone: zone, nowMs: Date.now() })
+  // A range replaces the previous end, but not an end that the user has just typed.
+  const hasRange = editedTexts.from !== undefined && findRange(editedTexts.from) !== undefined
+  const times = { ...current, ...(hasRange && { until: '' }), ...editedTexts }
   const apply = (nextTimes: TypedTimes): void => {
     setEditedTexts(nextTimes)
-    setProblem(onApply(nextTimes))
+    const range = nextTimes.until === '' ? findRange(nextTimes.from) : undefined
+    // Separate ends let a saved view keep those that are relative.
+    setProblem(onApply(range === undefined || 'problem' in range ? nextTimes : range))
   }
   return (
     <>
@@ -32,9 +40,9 @@ export function RangeFields({ current, onApply }: RangeFieldsProps) {
             label={texts[field]}
             text={times[field]}
             // Shows beside the field how its text was parsed.
-            explains={times[field] !== ''}
+            explains={times[field] !== '' || (hasRange && parseEnds(times, zone, Date.now()).end !== undefined)}
             // The end is parsed relative to the start, as in `yesterday 13:00` to `14:05`.
-            from={field === 'until' ? times.from : undefined}
+            parse={nowMs => parseEnds(times, zone, nowMs)[field === 'from' ? 'start' : 'end']}
             onText={text => {
               setProblem(null)
               setEditedTexts({ ...editedTexts, [field]: text })

@@ -1,6 +1,6 @@
 // Parses a typed time range, and describes one.
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
-import { parseFrom, parseUntil } from '../../../src-main/shared/time/pasted-time.ts'
+import { parseRange } from '../../../src-main/shared/time/pasted-time.ts'
 import { dayMs, hourMs, minuteMs } from '../../../src-main/shared/time/time-units.ts'
 import { type ChosenRange, formatRelativeStart } from '../../navigation/time-range.ts'
 import { formatTime } from '../../widgets/display/time.ts'
@@ -30,10 +30,12 @@ type Parsed<T> = T | { readonly problem: string }
 /** The start of a range that only has an end. */
 const openStartMs = 0
 
+export const parseEnds = ({ from, until }: TypedTimes, timeZone: string, nowMs: number): ReturnType<typeof parseRange> =>
+  parseRange(from.trim() || undefined, until.trim() || undefined, { timeZone, nowMs })
+
 /** Either time may be empty. */
 export function parseTimes(typed: TypedTimes, timeZone: string, nowMs: number): Parsed<{ fromMs: number; toMs: number | null }> {
-  const from = typed.from.trim() === '' ? undefined : parseFrom(typed.from, { timeZone, nowMs })
-  const until = typed.until.trim() === '' ? undefined : parseUntil(typed.until, { timeZone, nowMs }, typed.from)
+  const { start: from, end: until } = parseEnds(typed, timeZone, nowMs)
   if (from === undefined && until === undefined) return { problem: texts.noTime }
   if (from !== undefined && 'problem' in from) return { problem: texts.badTime }
   if (until !== undefined && 'problem' in until) return { problem: texts.badTime }
@@ -50,8 +52,8 @@ export function parseChartRange(typed: TypedTimes, timeZone: string, nowMs: numb
   const { fromMs, toMs } = range
   if (fromMs >= nowMs) return { problem: texts.futureStart }
   if (toMs !== null && toMs !== nowMs) return range
-  const later = parseFrom(typed.from, { timeZone, nowMs: nowMs + 1 })
-  const movesWithClock = 'timestampMs' in later && later.timestampMs === fromMs + 1
+  const later = parseEnds(typed, timeZone, nowMs + 1).start
+  const movesWithClock = later !== undefined && 'timestampMs' in later && later.timestampMs === fromMs + 1
   return movesWithClock ? { lastMs: nowMs - fromMs } : { fromMs, toMs: null }
 }
 

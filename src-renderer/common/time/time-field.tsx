@@ -2,7 +2,8 @@
 import { useState } from 'react'
 import { CalendarDays } from 'lucide-react'
 import { Popover } from 'radix-ui'
-import { parseFrom, parseUntil } from '../../../src-main/shared/time/pasted-time.ts'
+import type { ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
+import { parseFrom } from '../../../src-main/shared/time/pasted-time.ts'
 import { minuteMs } from '../../../src-main/shared/time/time-units.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { IconButton } from '../../widgets/controls/button.tsx'
@@ -50,8 +51,8 @@ interface TimeInputProps {
   readonly text: string
   /** Whether to show beside the field how the text was parsed, or why it is invalid. */
   readonly explains: boolean
-  /** Only for a field that ends a range: the text of the range's start, which may be empty. The end is parsed relative to it. */
-  readonly from?: string | undefined
+  /** For an end of a range, which depends on the other end. */
+  readonly parse?: (nowMs: number) => ParsedTime | undefined
   readonly onText: (text: string) => void
   /** Called when the user presses Enter or picks a time in the calendar. */
   readonly onApply: (text: string) => void
@@ -59,10 +60,11 @@ interface TimeInputProps {
 }
 
 /** A time input with a calendar popup. Unlike `TimeField`, it leaves the text's state to its parent. */
-export function TimeInput({ label, text, explains, from, onText, onApply, onEscape }: TimeInputProps) {
+export function TimeInput({ label, text, explains, parse, onText, onApply, onEscape }: TimeInputProps) {
   const zone = useTimeZone()
   const [isOpen, setOpen] = useState(false)
-  const parsed = parseFrom(text, { timeZone: zone, nowMs: useNow(minuteMs) })
+  const parseAt = (nowMs: number) => parse?.(nowMs) ?? parseFrom(text, { timeZone: zone, nowMs })
+  const parsed = parseAt(useNow(minuteMs))
   const timestampMs = 'problem' in parsed ? null : parsed.timestampMs
   const applyPickedTime = (ms: number) => {
     setOpen(false)
@@ -100,23 +102,20 @@ export function TimeInput({ label, text, explains, from, onText, onApply, onEsca
           </Popover.Content>
         </Popover.Portal>
       </Popover.Root>
-      {explains && <ParsedTimePreview typedText={text} zone={zone} rangeStartText={from} />}
+      {explains && <ParsedTimePreview parseAt={parseAt} zone={zone} />}
     </>
   )
 }
 
 interface ParsedTimePreviewProps {
-  readonly typedText: string
+  readonly parseAt: (nowMs: number) => ParsedTime
   readonly zone: string
-  /** Set if the text is the end of a range. */
-  readonly rangeStartText: string | undefined
 }
 
 /** Shows the time that the text stands for, and how long ago that is, or else why the text is invalid. */
-function ParsedTimePreview({ typedText, zone, rangeStartText }: ParsedTimePreviewProps) {
+function ParsedTimePreview({ parseAt, zone }: ParsedTimePreviewProps) {
   const nowMs = useNow(1_000)
-  const options = { timeZone: zone, nowMs }
-  const parsed = rangeStartText === undefined ? parseFrom(typedText, options) : parseUntil(typedText, options, rangeStartText)
+  const parsed = parseAt(nowMs)
   if ('problem' in parsed)
     return (
       <span className={classes(styles.understood, 'bad')} role="alert" title={parsed.problem}>

@@ -1,5 +1,6 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import { type ParsedTime, parseEndTime, parseTime, type TimeParseOptions } from '../../../src-main/shared/time/parse-time.ts'
+import type { ParsedTime, TimeParseOptions } from '../../../src-main/shared/time/parse-time.ts'
+import { parseRange } from '../../../src-main/shared/time/pasted-time.ts'
 import type { Masking } from '../../../src-main/contract/masking.ts'
 import { anonymizeExcept, type Treatment } from '../../common/masking/anonymize.ts'
 import type { SliceOrigin } from '../../navigation/slice-origin.ts'
@@ -115,9 +116,8 @@ function parseOffsetField(text: string): ParsedBound {
   return value ?? { problem: ambiguity ?? words.offset }
 }
 
-function parseTimeField(text: string, parse: (text: string) => ParsedTime): ParsedBound {
-  if (text.trim() === '') return null
-  const time = parse(text)
+function toTimeBound(time: ParsedTime | undefined): ParsedBound {
+  if (time === undefined) return null
   return 'problem' in time ? { problem: time.problem } : time.timestampMs
 }
 
@@ -141,9 +141,8 @@ export function parseSpan({ span: kind, typed }: SliceForm, timeOptions: TimePar
       return records > 0 ? { kind, records } : { problem: ambiguity ?? words.records }
     }
     case 'times': {
-      const from = parseTimeField(typed.from, text => parseTime(text, timeOptions))
-      const until = parseTimeField(typed.until, text => parseEndTime(text, timeOptions, typed.from))
-      return buildSpan(from, until, (fromMs, untilMs) => ({ kind, fromMs, untilMs }))
+      const { start, end } = parseRange(typed.from.trim() || undefined, typed.until.trim() || undefined, timeOptions)
+      return buildSpan(toTimeBound(start), toTimeBound(end), (fromMs, untilMs) => ({ kind, fromMs, untilMs }))
     }
     case 'offsets':
       return buildSpan(parseOffsetField(typed.first), parseOffsetField(typed.last), (first, last) => ({ kind, first, last }))

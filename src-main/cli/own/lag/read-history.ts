@@ -27,7 +27,7 @@ export function parseHistoryRange(
   const { fromMs, untilMs } = parseTimeRange({ from: since, until }, clock, onNote)
   if (fromMs === null) throw new UsageFailure(`${since}: give a duration such as 6h, or a time such as 14:00`)
   if (fromMs >= clock.nowMs) throw new UsageFailure(`${since}: this time is not in the past`)
-  if (untilMs !== null && untilMs <= fromMs) throw new UsageFailure(`${until}: the range ends before it begins`)
+  if (untilMs !== null && untilMs <= fromMs) throw new UsageFailure(`${until ?? since}: the range ends before it begins`)
   return { fromMs, toMs: Math.min(untilMs ?? clock.nowMs, clock.nowMs) }
 }
 

@@ -1,0 +1,172 @@
+// Finds the time in a log line. Whatever stands next to the time and could change it becomes part of it, so that `parseTime` either
+// applies or rejects it.
+import { isPlausibleTime } from './record-time.ts'
+import { parseTime, type TimeParseOptions } from './parse-time.ts'
+import { isKnownZone, isZoneLike } from './time-of-day.ts'
+
+interface FoundTime {
+  readonly date: string
+  /** The clock with its zone. Empty if `date` is the whole time. */
+  readonly time: string
+  /** Says what was left out of the line. Undefined if the time is all there is. */
+  readonly note?: string | undefined
+}
+
+type Found = FoundTime | { readonly problem: string } | undefined
+
+export const dayWithoutYear = /^(?:[a-z]{3,9},? )?(?:[a-z]{3,9}\.? \d\d?(?:st|nd|rd|th)?|\d\d? [a-z]{3,9})$/i
+const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
+
+export const removeDecoration = (text: string): string =>
+  text
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    // Syslog's priority and version, Kibana's field name, an opening quote or bracket, and Cisco's asterisk.
+    .replace(/^(?:<\d{1,3}>(?:1 )?|@timestamp:? ?)?["'[*]?/, '')
+    .replace(/(?<!["'\],]|\[[^\]]{0,40})["'\],]+$/, '')
+    .replace(/ ?@ ?(?=\d\d?:)|(?<!\d:\d\d.*) at (?=\d\d?:)/, ' ')
+    // Kubernetes starts a line with its level, month and day: `I1103`.
+    .replace(/^[IWEF](0[1-9]|1[0-2])(\d\d) /, (_, month: string, day: string) => `${months[Number(month) - 1]} ${day} `)
+
+const monthName = `(?:${months.join('|')})[a-z]*\\.?`
+const datePattern = [
+  String.raw`\d{1,4}[-/.]\d\d?[-/.]\d{1,4}\.?|\d{8}|today|yesterday`,
+  String.raw`\d\d?[ ./-]*${monthName}(?:[ ./,-]*\d{4})?`,
+  String.raw`${monthName} \d\d?(?:st|nd|rd|th)?(?:,? \d{4})?`,
+].join('|')
+const clockPattern = String.raw`\d\d?:\d\d(?::\d\d(?:[.,:]\d+)?)?(?: ?(?:[ap]m\b|[ap]\.m\.))?(?:Z|[+\-−]\d\d(?::?\d\d)?)?`
+const clockEnd = String.raw`(?=$|[ "'\])|;}]|[:,](?!\d)|\[)`
+const dateAndClock = new RegExp(String.raw`(?<![\w./:-])(${datePattern})[T ,:]+(${clockPattern})${clockEnd}`, 'i')
+const levels = 'TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL'
+const clockAfterLevel = new RegExp(String.raw`(?<=^(?:${levels})\]?:? \[?)()(${clockPattern})${clockEnd}`, 'i')
+const level = new RegExp(`^(?:${levels})$`)
+const meridiem = /^[ap]\.?m\.?$/i
+/** The next word, or the next text in brackets. */
+const nextWord = /^(?:\]?,? ?[([]([^()[\]]*)[)\]]|,? ([^ "'\],]*[^ "'\],:;]))/
+/** The end of a range, a zone that is spelled out, or a part of the day. */
+const unappliedStart =
+  /^,? (?:(?:to|until|and|[-–—→~/]|->|\.\.) ?(?:\d\d?:\d\d|\d+[-/.]\d+[-/.]\d+[T ,]|now\b|[a-z]{3,9} \d\d?,? (?:\d{4}|\d\d?:))|(?:[A-Z][a-z]+ ){1,4}Time\b|(?:[a-z]+ ){1,3}time$|in the (?:morning|afternoon|evening)|at night|[+−] \d|\d\d$)/
+
+/** Zone names in other languages, such as `Koordinierte Weltzeit`, `heure normale de l’Est` or `中国标准时间`. */
+const foreignZoneName =
+  /^,? ?[([]?(?:(?:[\p{L}-]+ ){0,3}[\p{L}-]*(?:zeit|tid|tijd)\b|(?:heure|temps|hora|horário|ora|czas) |(?:\p{L}+ ){0,3}\p{L}*(?:時|时间|표준시|시간|세계시|время))/u
+
+/** Finds the first date with a clock. The zone and the year may follow the clock, in either order. */
+function findInText(line: string): Found {
+  const match = dateAndClock.exec(line) ?? clockAfterLevel.exec(line)
+  if (match === null) return undefined
+  const [whole, day = '', clock = ''] = match
+  const before = line.slice(0, match.index).replace(/\b(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? $/i, '')
+  const reject = (part: string) => ({
+    problem: `can't tell whether “${part.trim()}” belongs to the time: paste only the time, with its zone`,
+  })
+  const wordsBefore = before.split(/[ ()[\],="']+|: /).filter(Boolean)
+  const stray = wordsBefore.find(
+    (word, index) =>
+      isKnownZone(word) ||
+      meridiem.test(word) ||
+      /^\d\d?:\d\d|\d:\d\d:\d\d/.test(word) ||
+      (index === wordsBefore.length - 1 && (isZoneLike(word) || (dayWithoutYear.test(day) && /^\d+$/.test(word)))),
+  )
+  if (stray !== undefined) return reject(stray)
+  const parts = { date: day, time: clock }
+  let zones = /[Z+\-−]/i.test(clock) ? 1 : 0
+  let rest = line.slice(match.index + whole.length)
+  for (;;) {
+    const [next = '', bracketed, plain] = nextWord.exec(rest) ?? []
+    const word = bracketed ?? plain ?? ''
+    // In a line from Kubernetes, the number before `main.go:12]` is a thread id.
+    const isYear = dayWithoutYear.test(parts.date) && /^20\d\d$/.test(plain ?? '') && !/^ \d+ \S+:\d+\]/.test(rest)
+    const mayBeZone = isZoneLike(word) || /^(?:UTC|GMT) |\btime$/i.test(bracketed ?? '')
+    if (isYear) parts.date += ` ${word}`
+    else if (meridiem.test(word)) parts.time += ` ${word}`
+    else if (zones === 0 ? mayBeZone : zones === 1 && isKnownZone(word)) {
+      parts.time += zones === 0 && bracketed === undefined ? ` ${word}` : ` (${word})`
+      zones++
+    } else break
+    rest = rest.slice(next.length)
+  }
+  // A single word could be a zone, as in `Tokyo`. After a date without a year, it is syslog's host name.
+  const lastWord = /^ ?(?:\(([^()]+)\)|\[([A-Z]\w*)\]| ([^ []\S*))$/.exec(rest)?.slice(1).join('')
+  const mayNameZone = lastWord !== undefined && !level.test(lastWord) && !(dayWithoutYear.test(day) && !rest.includes('('))
+  if (unappliedStart.test(rest) || (zones === 0 && (mayNameZone || foreignZoneName.test(rest)))) return reject(rest.slice(0, 40))
+  if (/\w/.test(before) || /\d:\d\d/.test(rest)) return { ...parts, note: describeChoice(parts) }
+  return { ...parts, note: /\w/.test(rest) ? 'ignoring the text after the time' : undefined }
+}
+
+const describeChoice = ({ date, time }: FoundTime): string =>
+  `using ${`${date} ${time}`.trim()} and ignoring the rest of the line`
+
+interface Field {
+  readonly name: string
+  readonly value: string
+  readonly index: number
+}
+
+/** `"name": "value"` or `name=value`. A value without quotes extends to the next field. */
+const fieldPattern =
+  /(?:["']([\w@$.-]+)["'] ?: ?|(?<![^ ?&,{(])([\w@.-]+)=)(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^"'{[].*?)(?=,? [\w@.-]+=|, ?["']|[&}]|$))/g
+
+/** Lists the fields of a JSON or logfmt line at any depth, even if the line is cut off. */
+export const listFields = (line: string): Field[] =>
+  [...line.matchAll(fieldPattern)].map(match => ({
+    name: match[1] ?? match[2] ?? '',
+    value: (match[3] ?? match[4] ?? match[5] ?? '').trim(),
+    index: match.index,
+  }))
+
+/** The names that loggers give their own timestamp, the most specific first. */
+const ownNames = [
+  '@timestamp',
+  '@t',
+  '__realtime_timestamp',
+  'timestamp',
+  'ts',
+  'time',
+  'timemillis',
+  'asctime',
+  'datetime',
+  '$date',
+  't',
+]
+
+export const findOwnField = (fields: readonly Field[]): Field | undefined =>
+  ownNames.flatMap(name => fields.filter(it => it.name.toLowerCase() === name && /\d{9}|\d:\d\d|\d{4}-\d\d/.test(it.value)))[0]
+
+/** A field named `zone` is often an availability zone, and `offset` is usually Kafka's. */
+export const findZoneField = (fields: readonly Field[]): string | undefined =>
+  fields.find(
+    ({ name, value }) =>
+      (/(?:^|\.)(?:tz|time_?zone|(?:utc|tz)_?offset)$/i.test(name) && !/^(?:browser|null|)$/.test(value)) ||
+      (/^(?:zone|offset)$/i.test(name) && isKnownZone(value) && value !== '-1'),
+  )?.value
+
+function findInField({ name, value }: Field, fields: readonly Field[], options: TimeParseOptions): Found {
+  const date = /^\d\d?:\d\d/.test(value) ? fields.find(it => /^(?:date|day)$/i.test(it.name))?.value : undefined
+  const text = date === undefined ? value : `${date} ${value}`
+  const parsed = parseTime(text, options)
+  // Other numbers, such as ids and durations, can look like a Unix timestamp.
+  if (/^[\d.]+$/.test(text) && !('timestampMs' in parsed && isPlausibleTime(parsed.timestampMs))) return undefined
+  const found = 'problem' in parsed ? (findInText(removeDecoration(text)) ?? parsed) : { date: text, time: '' }
+  return 'problem' in found
+    ? found
+    : { ...found, note: `using ${text.length > 60 ? `${found.date} ${found.time}` : text} from the field ${name}` }
+}
+
+/** Prefers a time that precedes all fields, then the log's own timestamp field, and then the first time anywhere. */
+export function findTimeInLine(pasted: string, options: TimeParseOptions): Found {
+  const line = pasted.replaceAll(/\s+/g, ' ').trim()
+  const fields = listFields(line)
+  const head = removeDecoration(line.slice(0, fields[0]?.index))
+  if (dateAndClock.test(head) || clockAfterLevel.test(head)) return findInText(removeDecoration(line))
+  const ownField = findOwnField(fields)
+  const others = fields.filter(
+    ({ name, value }) =>
+      dateAndClock.test(value) || (/(?:[tT]ime(?:stamp)?|_at|At|_ts|Second)$/.test(name) && /^\d{9}[\d.]*$/.test(value)),
+  )
+  for (const field of ownField === undefined ? others : [ownField, ...others]) {
+    const found = findInField(field, fields, options)
+    if (found !== undefined) return found
+  }
+  return findInText(removeDecoration(line))
+}
