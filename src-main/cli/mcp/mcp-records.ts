@@ -168,7 +168,7 @@ function toTopicSet(names: readonly string[], pattern = '.*'): TopicSet {
 async function searchTopics(cluster: ClusterApi, topics: TopicSet, request: RecordsRequest): Promise<ToolResult> {
   const { given, count, selection, wantsNewest } = request
   // A search with a range of its own reads all of that range.
-  const isUnbounded = wantsNewest && given.until === undefined && selection.filter !== null
+  const isUnbounded = wantsNewest && selection.untilMs === null && selection.filter !== null
   const start = wantsNewest ? ({ kind: 'newest' } as const) : selection.start
   const hits: RecordRow[] = []
   const outcome = await cluster.run(

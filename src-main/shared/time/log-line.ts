@@ -25,6 +25,7 @@ export const removeDecoration = (text: string): string =>
     .replace(/^(?:<\d{1,3}>(?:1 )?|@timestamp:? ?)?["'[*]?/, '')
     .replace(/(?<!["'\],]|\[[^\]]{0,40})["'\],]+$/, '')
     .replace(/ ?@ ?(?=\d\d?:)|(?<!\d:\d\d.*) at (?=\d\d?:)/, ' ')
+    .replace(/(?<=:\d\d) ?Uhr\b/, '')
     // Kubernetes starts a line with its level, month and day: `I1103`.
     .replace(/^[IWEF](0[1-9]|1[0-2])(\d\d) /, (_, month: string, day: string) => `${months[Number(month) - 1]} ${day} `)
 
@@ -41,15 +42,17 @@ const levels = 'TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL
 const clockAfterLevel = new RegExp(String.raw`(?<=^(?:${levels})\]?:? \[?)()(${clockPattern})${clockEnd}`, 'i')
 const level = new RegExp(`^(?:${levels})$`)
 const meridiem = /^[ap]\.?m\.?$/i
+/** A second date after `to` or a dash, perhaps with a weekday in any language. */
+const rangeEnd = new RegExp(String.raw`^ (?:to|until|[-–—→~]) (?!${levels})(?:\S{2,9} )?(?:${datePattern})[T ,]`, 'i')
 /** The next word, or the next text in brackets. */
 const nextWord = /^(?:\]?,? ?[([]([^()[\]]*)[)\]]|,? ([^ "'\],]*[^ "'\],:;]))/
 /** The end of a range, a zone that is spelled out, or a part of the day. */
 const unappliedStart =
-  /^,? (?:(?:to|until|and|[-–—→~/]|->|\.\.) ?(?:\d\d?:\d\d|\d+[-/.]\d+[-/.]\d+[T ,]|now\b|[a-z]{3,9} \d\d?,? (?:\d{4}|\d\d?:))|(?:[A-Z][a-z]+ ){1,4}Time\b|(?:[a-z]+ ){1,3}time$|in the (?:morning|afternoon|evening)|at night|[+−] \d|\d\d$)/
+  /^,? (?:(?:to|until|and|[-–—→~/]|->|\.\.) ?(?:\d\d?:\d\d|\d+[-/.]\d+[-/.]\d+[T ,]|now\b|[a-z]{3,9} \d\d?,? (?:\d{4}|\d\d?:))|(?:[A-Z][\w.'-]+ ){1,4}Time\b|(?:[a-z]+ ){1,3}time$|in the (?:morning|afternoon|evening)|at night|(?:[ef]m|vorm\.|nachm\.|[ap]\. m\.)(?!\w)|[+−] \d|\d\d$)/
 
 /** Zone names in other languages, such as `Koordinierte Weltzeit`, `heure normale de l’Est` or `中国标准时间`. */
 const foreignZoneName =
-  /^,? ?[([]?(?:(?:[\p{L}-]+ ){0,3}[\p{L}-]*(?:zeit|tid|tijd)\b|(?:heure|temps|hora|horário|ora|czas) |(?:\p{L}+ ){0,3}\p{L}*(?:時|时间|표준시|시간|세계시|время))/u
+  /^,? ?[([]?(?:(?:[\p{L},-]+ ){0,3}[\p{L}-]*(?:[zZ]eit|tid|tijd)\b|(?:heure|temps|hora|horário|ora|czas) |(?:\p{L}+ ){0,3}\p{L}*(?:時|时间|표준시|시간|세계시|время))/u
 
 /** Finds the first date with a clock. The zone and the year may follow the clock, in either order. */
 function findInText(line: string): Found {
@@ -89,7 +92,8 @@ function findInText(line: string): Found {
   // A single word could be a zone, as in `Tokyo`. After a date without a year, it is syslog's host name.
   const lastWord = /^ ?(?:\(([^()]+)\)|\[([A-Z]\w*)\]| ([^ []\S*))$/.exec(rest)?.slice(1).join('')
   const mayNameZone = lastWord !== undefined && !level.test(lastWord) && !(dayWithoutYear.test(day) && !rest.includes('('))
-  if (unappliedStart.test(rest) || (zones === 0 && (mayNameZone || foreignZoneName.test(rest)))) return reject(rest.slice(0, 40))
+  if (unappliedStart.test(rest) || rangeEnd.test(rest) || (zones === 0 && (mayNameZone || foreignZoneName.test(rest))))
+    return reject(rest.slice(0, 40))
   if (/\w/.test(before) || /\d:\d\d/.test(rest)) return { ...parts, note: describeChoice(parts) }
   return { ...parts, note: /\w/.test(rest) ? 'ignoring the text after the time' : undefined }
 }
@@ -148,9 +152,13 @@ function findInField({ name, value }: Field, fields: readonly Field[], options: 
   // Other numbers, such as ids and durations, can look like a Unix timestamp.
   if (/^[\d.]+$/.test(text) && !('timestampMs' in parsed && isPlausibleTime(parsed.timestampMs))) return undefined
   const found = 'problem' in parsed ? (findInText(removeDecoration(text)) ?? parsed) : { date: text, time: '' }
-  return 'problem' in found
-    ? found
-    : { ...found, note: `using ${text.length > 60 ? `${found.date} ${found.time}` : text} from the field ${name}` }
+  if ('problem' in found) return found
+  const time = `${found.date} ${found.time}`.trim()
+  const note = `using ${time} from the field ${name}`
+  const zone = findZoneField(fields)
+  return zone !== undefined && /\d:\d\d(?:[.,]\d+)?(?: ?[ap]\.?m\.?)?$/i.test(time) && !/:\d\d[.,\d]* ?\w*[+\-−]/.test(time)
+    ? { date: found.date, time: `${found.time} (${zone})`, note: `${note}, in ${zone}` }
+    : { ...found, note }
 }
 
 /** Prefers a time that precedes all fields, then the log's own timestamp field, and then the first time anywhere. */

@@ -110,7 +110,7 @@ const stripRedundantParts = (text: string): string =>
     .trim()
     .replace(/^(?:CreateTime|LogAppendTime):/, '')
     .replace(/^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? /i, '')
-    .replace(/ ?Uhr$/, '')
+    .replace(/ ?Uhr\b/, '')
 
 /** `(UTC-05:00)` or `[Europe/Berlin]`, at the end of a time. */
 const annotation = / ?[([](?<remark>[^()[\]]*)[)\]]$/
@@ -134,7 +134,7 @@ function parseAnnotatedTime(text: string, options: TimeParseOptions): ParsedTime
       : /\d|^(?:Z|UTC)$/i.test(ownZone)
   // A name only describes an exact time, as in `GMT+0800 (China Standard Time)`. An offset, a clock or PM could contradict it.
   if (isExact && !/^(?:UTC|GMT)?[+\-−]\d|\d:\d\d|^[ap]\.?m\.?$/i.test(remark)) return time
-  if (!isKnownZone(remark)) return unclear
+  if (!isKnownZone(remark) || !isKnownZone(ownZone ?? remark)) return unclear
   if (ownZone === undefined) {
     if (isExact) return time
     return parseTime(

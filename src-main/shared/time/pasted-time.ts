@@ -172,17 +172,17 @@ function parsePasted({ text, assumedYear, note, problem }: RewrittenTime, parse:
 const lineCharsMax = 20_000
 
 function rewriteTime(pasted: string, options: TimeParseOptions, startMs?: number): RewrittenTime {
-  const plain = parseTime(pasted.slice(0, lineCharsMax), options)
-  if ('timestampMs' in plain || plain.isUnclear) return { text: pasted }
+  const plain = pasted.trim().length > rangeCharsMax ? undefined : parseTime(pasted, options)
+  if (plain !== undefined && ('timestampMs' in plain || plain.isUnclear)) return { text: pasted }
   const line = pasted.slice(0, lineCharsMax)
-  const found = findTimeInLine(line, options) ?? { date: removeDecoration(line), time: '' }
+  const found =
+    findTimeInLine(line, options) ??
+    (plain === undefined ? { problem: 'found no time in this text' } : { date: removeDecoration(line), time: '' })
   if ('problem' in found) return { text: '', problem: found.problem }
-  const { date, note } = found
+  const { date, time, note } = found
   // The time itself may have been cut off, and lost its zone.
-  if (line !== pasted && line.slice(-rangeCharsMax).includes(found.time || date))
+  if (line !== pasted && line.slice(-rangeCharsMax).includes(time || date))
     return { text: '', problem: 'too long: paste only the time' }
-  const hasZone = /[)\]]$/.test(found.time || date)
-  const time = hasZone ? found.time : addZone(found.time, findZoneField(listFields(line.replaceAll(/\s+/g, ' '))))
   const { nowMs } = options
   if (nowMs === null || !dayWithoutYear.test(date)) return { text: `${date} ${time}`, note }
   const formatIn = (year: number) => `${date} ${year} ${time}`

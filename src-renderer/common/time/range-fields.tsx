@@ -1,5 +1,7 @@
 import { useState } from 'react'
 import { splitRange } from '../../../src-main/shared/time/pasted-time.ts'
+import { minuteMs } from '../../../src-main/shared/time/time-units.ts'
+import { useNow } from '../../widgets/display/states.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { setPreferences, usePreferences } from '../../preferences/preferences.ts'
 import { Button } from '../../widgets/controls/button.tsx'
@@ -21,7 +23,8 @@ export function RangeFields({ current, onApply }: RangeFieldsProps) {
   const [editedTexts, setEditedTexts] = useState<Partial<TypedTimes>>({})
   const [problem, setProblem] = useState<string | null>(null)
   const zone = useTimeZone()
-  const findRange = (text: string) => splitRange(text, { timeZone: zone, nowMs: Date.now() })
+  const nowMs = useNow(minuteMs)
+  const findRange = (text: string) => splitRange(text, { timeZone: zone, nowMs })
   // A range replaces the previous end, but not an end that the user has just typed.
   const hasRange = editedTexts.from !== undefined && findRange(editedTexts.from) !== undefined
   const times = { ...current, ...(hasRange && { until: '' }), ...editedTexts }
@@ -40,9 +43,9 @@ export function RangeFields({ current, onApply }: RangeFieldsProps) {
             label={texts[field]}
             text={times[field]}
             // Shows beside the field how its text was parsed.
-            explains={times[field] !== '' || (hasRange && parseEnds(times, zone, Date.now()).end !== undefined)}
+            explains={times[field] !== '' || (hasRange && parseEnds(times, zone, nowMs).end !== undefined)}
             // The end is parsed relative to the start, as in `yesterday 13:00` to `14:05`.
-            parse={nowMs => parseEnds(times, zone, nowMs)[field === 'from' ? 'start' : 'end']}
+            parse={atMs => parseEnds(times, zone, atMs)[field === 'from' ? 'start' : 'end']}
             onText={text => {
               setProblem(null)
               setEditedTexts({ ...editedTexts, [field]: text })

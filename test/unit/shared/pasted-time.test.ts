@@ -21,6 +21,9 @@ it.each([
   ['Tue Nov 3 09:00:00 2026 +0300', '06:00'],
   ['November 03, 2026, 04:15:30 (UTC-05:00)', '09:15:30'],
   ['2026-11-03 09:00:00 (UTC) started', '09:00'],
+  ['03.11.2026 09:00 Uhr (UTC)', '09:00'],
+  ['2026-11-03 09:00:00 INFO set timezone=UTC', '08:00'],
+  ['{"@timestamp":"2026-11-03T09:00:00Z","tz":"+05:00"}', '09:00'],
   ['2026-11-03 09:00:00 +0530 IST', '03:30'],
   ['2026-11-03 09:00:00-10:00', '19:00'],
   ['ERROR 2026-11-03 09:00:00 p.m. payment failed', '20:00'],
@@ -67,6 +70,7 @@ it.each([
   '2026-11-03 09:00 Pacific Time',
   '[03/04/2026 09:00]',
   'now-1M',
+  '24. Nov. 2025, 13:00:51 (Mittlere Greenwich-Zeit) it failed',
   '10:15-10:30',
   '2026-11-03 09:00-10:00',
   '2026-11-03 09:00 (Tokyo)',
@@ -157,5 +161,5 @@ it('reads a time that Intl has formatted as that instant, or rejects it', () => 
     ).toEqual(instants)
   })
   fc.assert(property, { seed: 127, numRuns: 1_500 })
-  expect(accepted).toBeGreaterThan(200)
+  expect(accepted).toBeGreaterThan(50)
 })

@@ -77,6 +77,7 @@ function reportOutcome(context: Context, { savedView }: BrowsePlan, outcome: Pri
 function assertOpenEnded({ given }: Context, { start, untilMs, untilOffset }: BrowseJob['selection']): void {
   if (given.until !== undefined) throw new UsageFailure('give --follow or --until, not both')
   if (untilOffset !== null) throw new UsageFailure('with --follow, --offsets must have no end, as in 48000..')
+  if (untilMs !== null && given.view === undefined) throw new UsageFailure('give --follow or a range with an end, not both')
   if (untilMs !== null) throw new UsageFailure('the view has an end time, so it cannot be followed; save it without one')
   if (start.kind === 'offsets' && start.offsets.some(it => it.untilOffset !== undefined))
     throw new UsageFailure('the view has end offsets, so it cannot be followed; add --from, or --offsets without an end')
