@@ -82,7 +82,8 @@ export function splitRange(pasted: string, options: TimeParseOptions): SplitRang
   if (whole.isUnclear || text.length > rangeCharsMax) return undefined
   const bare = text.replace(/^(?:from|between) /i, '')
   for (const { 0: separator, index } of bare.matchAll(rangeSeparator)) {
-    const [from, until] = [bare.slice(0, index), bare.slice(index + separator.length)]
+    const from = bare.slice(0, index)
+    const until = bare.slice(index + separator.length)
     if (isTime(from) && isTime(until)) return shareClockParts(rewriteEnd(from), rewriteEnd(until))
     // An ISO 8601 interval may have a duration in place of one end.
     const [duration, time] = from.startsWith('P') ? [from, until] : [until, from]
@@ -119,7 +120,8 @@ const addZone = (time: string, zone: string | undefined): string => (zone === un
 
 /** A zone or PM that only one end has applies to both, as in `9:15-9:30 PM UTC`. */
 function shareClockParts(from: string, until: string): SplitRange {
-  const [start, end] = [splitClock(from), splitClock(until)]
+  const start = splitClock(from)
+  const end = splitClock(until)
   if (start.isClockOnly && !end.isClockOnly && /\d{4}|[a-z]{3} \d/i.test(end.text.slice(0, end.clockIndex)))
     return { problem: 'only the end of the range has a date: add it to the start' }
   const sharesMeridiem = start.needsMeridiem ? end.meridiem !== undefined : end.needsMeridiem && start.meridiem !== undefined
