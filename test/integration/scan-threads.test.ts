@@ -23,7 +23,7 @@ let serve: ServeProcess
 let calls: WorkbenchCalls
 
 /**
- * Marks each new thread, and makes the pattern slow by the clock, so that the coordinator alone needs at least six seconds. A pattern
+ * Marks each new thread, and makes the pattern slow by the clock, so that the coordinator alone needs at least eight seconds. A pattern
  * that is slow by backtracking would depend on the machine's speed, which varies during a run.
  */
 const preloadSource = `
@@ -32,7 +32,7 @@ const { test } = RegExp.prototype
 if (require('node:worker_threads').isMainThread)
   RegExp.prototype.test = function (text) {
     if (this.source === ${JSON.stringify(pattern.source)})
-      for (const endMs = performance.now() + ${6_000 / recordCount}; performance.now() < endMs; );
+      for (const endMs = performance.now() + ${8_000 / recordCount}; performance.now() < endMs; );
     return test.call(this, text)
   }`
 
@@ -61,11 +61,12 @@ afterAll(async () => {
   removeDataFolder(folder)
 })
 
-function startBrowse(env: NodeJS.ProcessEnv = {}) {
+function startBrowse(env: NodeJS.ProcessEnv = {}, launcher: readonly string[] = []) {
   rmSync(threadMark, { force: true })
   const program = join(projectFolder, 'out', 'main', 'kafka-commands.js')
   const args = ['browse', 'slow', '--from', 'earliest', '--query', query, '--values', '-b', serve.bootstrap]
-  const child = spawn(process.execPath, ['--require', preload, program, ...args], { env: { ...process.env, ...env } })
+  const [command = '', ...commandArgs] = [...launcher, process.execPath, '--require', preload, program, ...args]
+  const child = spawn(command, commandArgs, { env: { ...process.env, ...env } })
   onTestFinished(() => void child.kill('SIGKILL'))
   return { child, errors: text(child.stderr), exit: once(child, 'close').then(([status]) => status as number) }
 }
@@ -83,6 +84,12 @@ it('prints every match once, in the order of its partition', async () => {
 
 it('starts no thread if the limit is one worker', async () => {
   const { child, exit } = startBrowse({ BROKERBENCH_SCAN_WORKERS: '1' })
+  expect((await text(child.stdout)).match(/\n/g)).toHaveLength(matchIndexes.length)
+  expect({ status: await exit, hadThread: existsSync(threadMark) }).toEqual({ status: 0, hadThread: false })
+})
+
+it.runIf(process.platform === 'linux')('stays on one core if a thread would exceed the limit of virtual memory', async () => {
+  const { child, exit } = startBrowse({}, ['sh', '-c', 'ulimit -v 3000000 && exec "$@"', 'sh'])
   expect((await text(child.stdout)).match(/\n/g)).toHaveLength(matchIndexes.length)
   expect({ status: await exit, hadThread: existsSync(threadMark) }).toEqual({ status: 0, hadThread: false })
 })

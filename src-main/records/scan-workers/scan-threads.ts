@@ -8,6 +8,7 @@ export interface ScanThreads {
   readonly pieceBytes: number
   /** Counts a scan against the limit that all scans share, until it calls `leave`. */
   join(): ThreadQuota
+  /** Throws if the system has no room for another thread. */
   start(onExit: () => void): ScanThread
 }
 

@@ -50,6 +50,14 @@ export function readCpuQuota(readFile: ReadFile): number {
   return Math.min(...quotas)
 }
 
+/** Returns the virtual memory that `ulimit -v` still leaves this process. Only Linux enforces that limit. */
+export function readFreeAddressSpaceBytes(readFile: ReadFile = tryReadFile): number {
+  const limitBytes = /^Max address space +(\d+)/m.exec(readFile('/proc/self/limits') ?? '')?.[1]
+  if (limitBytes === undefined) return Number.POSITIVE_INFINITY
+  const usedKib = /^VmSize:\s+(\d+)/m.exec(readFile('/proc/self/status') ?? '')?.[1]
+  return usedKib === undefined ? 0 : Number(limitBytes) - Number(usedKib) * 1_024
+}
+
 /** `readPreference` returns the limit that the user has chosen in the app. The environment variable overrides it. */
 export function createWorkerShares(readPreference?: () => string | undefined): WorkerShares {
   let machine: Machine | undefined

@@ -8,7 +8,8 @@ import { Needles } from '../../../formats/fields/needles.ts'
 import type { LogRecord } from '../../../formats/log-record.ts'
 import type { RecordFilter } from './combine-filters.ts'
 import type { HexBytes } from '../../../shared/text/hex-bytes.ts'
-import type { Needle } from '../screens/needle-search.ts'
+import { type Needle, needleSearch } from '../screens/needle-search.ts'
+import { compilePlainValueTextTest } from '../screens/plain-records.ts'
 import type { RecordFields } from '../record-fields.ts'
 import { includesBytes } from './hex-operand.ts'
 import { extractHex } from '../../../formats/decoders/binary.ts'
@@ -22,6 +23,8 @@ export interface TextTest {
   readonly hexId?: HexBytes | undefined
   /** An optional shortcut that avoids decoding. */
   readonly provesAbsence?: AbsenceTest | undefined
+  /** An optional shortcut that also avoids reading the bytes as text. */
+  readonly rulesOutValue?: ValueScreen | undefined
 }
 
 /** Proves, without decoding a key or value, that no decoded form of it can match. `raw` is its bytes as UTF-8. */
@@ -42,6 +45,32 @@ export function createAbsenceTest(needle: Needle | undefined, fields: RecordFiel
     const hasWalkedPart = fields[part].read(record)
     const isAbsentFromFields = hasWalkedPart && !fields[part].mayContainWhenDecoded(needleIds[part])
     return isAbsentFromFields && rawSearch.findIn(raw) === noNeedleFound
+  }
+}
+
+/** Returns true only if no form of the value can match. */
+type ValueScreen = (bytes: Uint8Array, record: LogRecord) => boolean
+
+/** A smaller value is read as text in about the time that it takes to prepare a search of its bytes. */
+const screenedBytesMin = 4_096
+
+/**
+ * Applies a term's screen to a large value. Many records reach a term without having passed its screen: the sample for the hints, those
+ * that another term has let through, and all records if the term is negated.
+ */
+export function createValueScreen(needle: Needle | undefined, fields: RecordFields): ValueScreen | undefined {
+  if (needle === undefined) return undefined
+  const text = Buffer.from(needle.bytes).toString()
+  // U+FFFD stands for invalid UTF-8 in decoded text, so it cannot be found in the bytes.
+  if (text.includes('\uFFFD')) return undefined
+  const needleBit = fields.value.addNeedle(text)
+  const createSearch = needleSearch(needle)
+  const createTextTest = compilePlainValueTextTest(needle)
+  return (bytes, record) => {
+    if (bytes.length < screenedBytesMin || createSearch(bytes)(0) < bytes.length) return false
+    if (fields.decoding.isBinary('value', bytes, record))
+      return fields.value.read(record) && !fields.value.mayContainWhenDecoded(needleBit)
+    return createTextTest(bytes, createPlainTextTest(bytes))(0, bytes.length)
   }
 }
 
@@ -76,9 +105,10 @@ export function matchesAnyShownForm(
   bytes: Uint8Array | null,
   record: LogRecord,
   decoding: Decoding,
-  { test, dependsOnLayout, hexId, provesAbsence }: TextTest,
+  { test, dependsOnLayout, hexId, provesAbsence, rulesOutValue }: TextTest,
 ): boolean {
   if (bytes === null || bytes.length === 0) return false
+  if (part === 'value' && rulesOutValue?.(bytes, record) === true) return false
   const raw = utf8Decoder.decode(bytes)
   if (test(raw) || (hexId !== undefined && includesBytes(bytes, hexId.bytes))) return true
   // Plain text has no other form that could match, unless the test depends on whitespace.

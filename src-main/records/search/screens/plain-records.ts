@@ -35,17 +35,15 @@ export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (c
   // Headers matter even if they are not searched: one may name the schema of a key or value that merely looks like text.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const createHeadersTest = compilePlainHeadersTest(needle, fields)
-  const needleText = Buffer.from(bytes).toString('latin1')
-  const { mayBeInHexDump, mayBeInNumber } = classifyNeedle(needle, needleText)
-  const lookalikes = needle.caseSensitive ? [] : listLookalikes(needleText)
+  const { mayBeInNumber } = classifyNeedle(needle, Buffer.from(bytes).toString('latin1'))
+  const createValueTextTest = compilePlainValueTextTest(needle)
   // The bytes of a binary number may look like text by chance. That matters only if the needle could occur in the number's digits.
   const findNumberSizes = ({ part, isSearched }: PartCheck): NumberSizes =>
     isSearched && mayBeInNumber ? decoding.numberSizes(part) : noNumberSizes
 
   return cursor => {
     const isPlainText = createPlainTextTest(cursor.bytes)
-    // The test for JSON is quicker, but may accept a binary value that only starts like JSON. Such a value is shown as a hex dump.
-    const isPlainValueText = mayBeInHexDump ? isPlainText : createPlainJsonTest(cursor.bytes, isPlainText, needleText, lookalikes)
+    const isPlainValueText = createValueTextTest(cursor.bytes, isPlainText)
     const isKeyPlain = createKeyTest(key, needle, findNumberSizes(key), isPlainText)
     const isValuePlain = createValueTest(value, findNumberSizes(value), isPlainValueText)
     const areHeadersPlain = createHeadersTest(cursor, isPlainText)
@@ -57,6 +55,15 @@ export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (c
       return !checksHeaders || cursor.headerCount === 0 || areHeadersPlain()
     }
   }
+}
+
+/** Returns a function that creates the test for values without a schema. `isPlainText` is the general test for the same bytes. */
+export function compilePlainValueTextTest(needle: Needle): (bytes: Uint8Array, isPlainText: IsPlain) => IsPlain {
+  const needleText = Buffer.from(needle.bytes).toString('latin1')
+  const { mayBeInHexDump } = classifyNeedle(needle, needleText)
+  const lookalikes = needle.caseSensitive ? [] : listLookalikes(needleText)
+  // The test for JSON is quicker, but may accept a binary value that only starts like JSON. Such a value is shown as a hex dump.
+  return (bytes, isPlainText) => (mayBeInHexDump ? isPlainText : createPlainJsonTest(bytes, isPlainText, needleText, lookalikes))
 }
 
 /** The lengths at which a part may be shown as a number, as a bit mask. For example, bit 4 is set if four bytes may be an integer. */

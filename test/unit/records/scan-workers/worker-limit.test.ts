@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { readLoad } from '../../../../src-main/records/scan-workers/node-scan-threads.ts'
 import { createThreadAdvice } from '../../../../src-main/records/scan-workers/thread-advice.ts'
-import { findWorkerLimit, readCpuQuota, WorkerShares } from '../../../../src-main/records/scan-workers/worker-limit.ts'
+import {
+  findWorkerLimit,
+  readCpuQuota,
+  readFreeAddressSpaceBytes,
+  WorkerShares,
+} from '../../../../src-main/records/scan-workers/worker-limit.ts'
 
 it.each([
   [1, 16, undefined, 1],
@@ -40,6 +45,17 @@ it.each<[Record<string, string>, number]>([
   expect(readCpuQuota(path => files[path])).toBe(expected)
 })
 
+it.each([
+  ['unlimited', Number.POSITIVE_INFINITY],
+  ['3072000000', 2_048_000_000],
+])('reads the virtual memory that a limit of %s leaves', (limit, expected) => {
+  const files: Record<string, string> = {
+    '/proc/self/limits': `Max open files  1024  4096  files\nMax address space  ${limit}  unlimited  bytes\n`,
+    '/proc/self/status': 'VmPeak:\t 2000000 kB\nVmSize:\t 1000000 kB\n',
+  }
+  expect(readFreeAddressSpaceBytes(path => files[path])).toBe(expected)
+})
+
 it('divides the workers among the running scans, each of which has its coordinator', () => {
   const shares = new WorkerShares(() => 7)
   const threadCounts: number[] = []
@@ -57,18 +73,21 @@ it('measures the load where the event loop reports none, as in Electron', () => 
 })
 
 describe('another thread', () => {
-  /** Each step lasts 50 ms and searches 5,000 offsets, after waiting for `waitMs`. Returns the highest advice. */
+  /** Each step searches 5,000 offsets in 50 ms of CPU time, after waiting for `waitMs`. Returns the highest advice. */
   function advise({
     offsetsTotal = 10_000_000,
     searchShare = 1,
     waitMs = (_step: number): number => 0,
     threadCount = 0,
+    slowdown = 1,
+    stepsMax = 200,
   }): number {
-    const load = { nowMs: 0, busyMs: 0 }
+    const load = { nowMs: 0, busyMs: 0, cpuMs: 0 }
     const getAdvice = createThreadAdvice(() => ({ ...load }))
-    const advice = Array.from({ length: Math.min(200, offsetsTotal / 5_000) }, (_, step) => {
-      load.nowMs += waitMs(step) + 50
-      load.busyMs += 50
+    const advice = Array.from({ length: Math.min(stepsMax, offsetsTotal / 5_000) }, (_, step) => {
+      load.nowMs += waitMs(step) + 50 * slowdown
+      load.busyMs += 50 * slowdown
+      load.cpuMs += 50
       const offsetsDone = (step + 1) * 5_000
       return getAdvice({ threadCount, offsetsDone, offsetsLeft: offsetsTotal - offsetsDone, searchMs: load.busyMs * searchShare })
     })
@@ -83,8 +102,14 @@ describe('another thread', () => {
     expect(advise({ waitMs: step => (step === 0 ? 60_000 : 0) })).toBe(2)
   })
 
-  it('is not added to a small scan', () => {
-    expect([advise({ offsetsTotal: 10_000 }), advise({ offsetsTotal: 250_000 })]).toEqual([0, 0])
+  it('is added only after 2 s of searching', () => {
+    expect([39, 40].map(stepsMax => advise({ stepsMax }))).toEqual([0, 2])
+  })
+
+  it.each([1, 20])('is added for each 4 s of work that remain, on a machine whose load slows the scan %d times', slowdown => {
+    const scanSeconds = [0.1, 3, 5.9, 6, 9.9, 10]
+    expect(scanSeconds.map(seconds => advise({ offsetsTotal: seconds * 100_000, slowdown }))).toEqual([0, 0, 0, 1, 1, 2])
+    expect(advise({ stepsMax: 39, slowdown })).toBe(0)
   })
 
   it('is not added if the network delivers in bursts', () => {
