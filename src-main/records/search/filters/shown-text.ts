@@ -70,7 +70,8 @@ export function createValueScreen(needle: Needle | undefined, fields: RecordFiel
     if (bytes.length < screenedBytesMin || createSearch(bytes)(0) < bytes.length) return false
     if (fields.decoding.isBinary('value', bytes, record))
       return fields.value.read(record) && !fields.value.mayContainWhenDecoded(needleBit)
-    return createTextTest(bytes, createPlainTextTest(bytes))(0, bytes.length)
+    // A chosen decoder may reject malformed text, which must be reported.
+    return fields.decoding.origin.choice.value === 'auto' && createTextTest(bytes, createPlainTextTest(bytes))(0, bytes.length)
   }
 }
 

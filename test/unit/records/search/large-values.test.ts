@@ -58,3 +58,12 @@ it.each(formats)('still finds a condition or a word in the text of large %s valu
   expect(await findOffsets(format, 'strasse:7', orders)).toEqual([4])
   expect(await findOffsets(format, 'paid', orders)).toEqual([5])
 })
+
+it('reports a large value that the chosen decoder rejects, instead of matching a negated word', async () => {
+  const decoding = newDecoding({ topic: 't', key: 'auto', value: 'json' })
+  const filter = new CountingFilter({ kind: 'query', text: '-absent' }, decoding, [])
+  const take = vi.fn<() => void>()
+  await searchBatch([{ value: Buffer.from(createOrder(1).slice(0, -1)) }], filter, { take })
+  expect(take).not.toHaveBeenCalled()
+  expect(filter.gaps()).toHaveLength(1)
+})
