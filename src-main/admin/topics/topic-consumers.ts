@@ -33,6 +33,12 @@ export const selectConsumers = (sampler: ClusterSampler, topic?: string): Consum
   isLargeCluster: sampler.budget.isLimited,
 })
 
+/** Keeps the groups that are known to have members. A state is '' if the broker does not report it. */
+export const selectActiveGroups = (sample: ConsumersSample): ConsumersSample => ({
+  ...sample,
+  groups: sample.groups.filter(({ state }) => state !== '' && state !== 'Empty' && state !== 'Dead'),
+})
+
 /** Whether the sampler has a result for the group: its topics, an error such as a failed authorization, or that the group is gone. */
 export function isGroupRead(sampler: ClusterSampler, group: string): boolean {
   const groupSample = sampler.group(group)?.now

@@ -17,6 +17,7 @@ import {
   describeMissingGroups,
   describeOldOffsets,
   listGroupProgress,
+  selectActiveGroups,
   selectConsumers,
 } from '../../admin/topics/topic-consumers.ts'
 import { loadConsumersSample, markConsumersOnScreen } from './cluster-handlers.ts'
@@ -59,6 +60,7 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
       return {
         author: producer === undefined ? null : { name: clientName(producer), client: producer.key },
         ...commitsOfRecord(record, sample),
+        notCommittedByActive: commitsOfRecord(record, selectActiveGroups(sample)).notCommittedBy,
         // These two add a warning if the committed offsets are old, or if some groups may be missing.
         ...describeOldOffsets(sample, asOfMs),
         ...describeMissingGroups(monitor.sampler),

@@ -37,6 +37,7 @@ import { type ListContext, toRowContext } from './reading/read-context.ts'
 import { isDerivedColumn, WaitsContext } from './topic-set/set-columns.tsx'
 import { measureWaits } from './topic-set/match-waits.ts'
 import { SetSearchNotes } from './topic-set/set-notes.tsx'
+import { UncommittedNote } from './topic-set/uncommitted-note.tsx'
 import { LiveTopics } from './live/live-topics.tsx'
 import { inspectorTabField } from '../../common/records/inspector-tab.ts'
 import { useFieldHandle } from '../../tab-state/tab-state.ts'
@@ -109,6 +110,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
       {isSet && <LiveTopics messages={messages} />}
       <NoteLine messages={messages} />
       {isSet && queryBox.scan !== null && <SetSearchNotes messages={messages} scan={queryBox.scan} waits={waits} />}
+      {queryBox.scan !== null && <UncommittedNote source={context} rows={unsortedMessages.rows} />}
       {order.isByColumn && hasMoreRows(messages) && <Banner tone="info">{texts.grid.partlySorted(loadedRows.length)}</Banner>}
       <Rows
         messages={messages}

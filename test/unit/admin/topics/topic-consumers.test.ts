@@ -3,7 +3,7 @@ import type { GroupLag } from '../../../../src-main/sampling/groups/group-lag.ts
 import { type PartitionLag, PartitionLags } from '../../../../src-main/sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../../src-main/sampling/polling/probe.ts'
 import { leastLoadedFirst, newTopicLayout } from '../../../../src-main/admin/topics/change-topics.ts'
-import { commitsOfRecord, listTopicConsumers } from '../../../../src-main/admin/topics/topic-consumers.ts'
+import { commitsOfRecord, listTopicConsumers, selectActiveGroups } from '../../../../src-main/admin/topics/topic-consumers.ts'
 import { TopicLagIndex } from '../../../../src-main/admin/topics/topic-lag-index.ts'
 
 const group = (name: string): SampledGroup => ({
@@ -106,4 +106,9 @@ it('a record is committed by the groups whose offset is past it, but not past th
     committedBy: ['past'],
     notCommittedBy: ['stands-at-it'],
   })
+})
+
+it('counts a group as active only if its state shows that it has members', () => {
+  const groups = ['Stable', 'PreparingRebalance', 'Empty', 'Dead', ''].map(state => ({ ...group(state), state }))
+  expect(selectActiveGroups({ ...sample, groups }).groups.map(it => it.state)).toEqual(['Stable', 'PreparingRebalance'])
 })
