@@ -1,10 +1,14 @@
 import type { CommandIo } from './io.ts'
 
-const intervalMs = 2_000
+export const intervalMs = 2_000
 
 export interface ProgressPrinter {
   /** Prints a line to standard error if one is due. `describe` is only called then. */
   report(describe: () => string): void
+  /** False if nothing is ever printed. */
+  readonly isShown: boolean
+  /** Makes a line due at once. */
+  hasten(): void
   /** Restarts the interval, because other output has shown that the command is working. */
   postpone(): void
 }
@@ -21,10 +25,15 @@ export function createProgressPrinter(
   function postpone(): void {
     dueMs = nowMs() + intervalMs
   }
+  const isShown = io.isErrorTerminal && !flags.json
   return {
+    isShown,
     postpone,
+    hasten() {
+      dueMs = nowMs()
+    },
     report(describe) {
-      if (!io.isErrorTerminal || flags.json || nowMs() < dueMs) return
+      if (!isShown || nowMs() < dueMs) return
       postpone()
       io.printError(describe())
     },

@@ -169,6 +169,8 @@ export const fieldStats = scanRecords
     /** How many of the most frequent values, and how many groups, to return. */
     top: z.number().int().min(1).max(1_000).default(20),
     plan: internalField(searchPlan),
+    /** Reports the size of the scan before its first record, which costs a request to each broker. */
+    measuresSize: internalField(z.boolean()),
   })
 
 /** The further options of the `browse` command. */
@@ -183,6 +185,7 @@ const browseLines = z.object({
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-uncommitted'),
   untilOffset: fieldStats.shape.untilOffset,
   newest: z.number().int().min(0).nullable(),
+  measuresSize: fieldStats.shape.measuresSize,
   printedMax: z.number().int().min(1).optional(),
   style: z.union([
     z.enum(['text', 'json', 'values']),
@@ -207,25 +210,28 @@ const browseRecords = scanRecords
     charactersMax: z.number().int().min(1).max(4_000_000).default(4_000_000),
     /** Returns the command's output instead of records. The three fields above then don't apply. */
     lines: browseLines.optional(),
+    plan: searchPlan.optional(),
   })
 
 /** Looks for the first topic's records in a second topic. The range and the filter apply to the first. Only committed records count. */
-const compareTopics = fieldStats.omit({ field: true, by: true, latest: true, top: true, isolation: true }).extend({
-  /** The field that identifies a record in both topics. */
-  link: recordField.default('key'),
-  /** The second topic, with its own name for the link field. */
-  to: onTopic.extend({
-    link: recordField.optional(),
-    keyDecoder: readOptions.keyDecoder,
-    valueDecoder: readOptions.valueDecoder,
-  }),
-  /** Identifies a record by the bytes of its key, value and headers. `link` then only labels the listed records. */
-  comparesContent: z.boolean().default(false),
-  /** Set this if no records are still in flight. Otherwise an absent record only counts as missing once a later one has arrived. */
-  isSettled: z.boolean().default(false),
-  /** How many affected records of each kind the result lists. */
-  listMax: z.number().int().min(0).max(1_000).default(20),
-})
+const compareTopics = fieldStats
+  .omit({ field: true, by: true, latest: true, top: true, isolation: true, plan: true, measuresSize: true })
+  .extend({
+    /** The field that identifies a record in both topics. */
+    link: recordField.default('key'),
+    /** The second topic, with its own name for the link field. */
+    to: onTopic.extend({
+      link: recordField.optional(),
+      keyDecoder: readOptions.keyDecoder,
+      valueDecoder: readOptions.valueDecoder,
+    }),
+    /** Identifies a record by the bytes of its key, value and headers. `link` then only labels the listed records. */
+    comparesContent: z.boolean().default(false),
+    /** Set this if no records are still in flight. Otherwise an absent record only counts as missing once a later one has arrived. */
+    isSettled: z.boolean().default(false),
+    /** How many affected records of each kind the result lists. */
+    listMax: z.number().int().min(0).max(1_000).default(20),
+  })
 
 const testFilter = z.object({
   filter,

@@ -87,7 +87,7 @@ const tailTopicSet = onTopicSet.extend({
 })
 
 const statsOfSet = topicSetSelection.extend(
-  fieldStats.pick({ field: true, newest: true, by: true, latest: true, top: true, plan: true }).shape,
+  fieldStats.pick({ field: true, newest: true, by: true, latest: true, top: true, plan: true, measuresSize: true }).shape,
 )
 
 const exportOfSet = topicSetSelection.extend({

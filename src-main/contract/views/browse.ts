@@ -1,7 +1,7 @@
 // The items of `records.browse`. Unlike a `RecordRow`, which has previews for a table, a record here has the text that `browse --json` prints.
 import type { Coverage } from '../coverage.ts'
 import type { FormatHint, RecordSchemas } from './records.ts'
-import type { QueryExplanation } from './search.ts'
+import type { PlanReport, QueryExplanation, ScanSize } from './search.ts'
 
 export interface PrintedRecord extends RecordSchemas {
   readonly topic: string
@@ -32,6 +32,14 @@ export interface BrowseOutcome {
   readonly formatHints: readonly FormatHint[]
   /** Names the topics of a set that could not be read. */
   readonly problem: string | null
+  /** Set if the search was planned. What it has left out is also in `coverage`. */
+  readonly plan?: PlanReport
+}
+
+export interface ScanProgress extends ScanSize {
+  readonly scanned: number
+  /** Missing if the app is of an older version. */
+  readonly matches?: number
 }
 
 /** What the `browse` command reports after its lines. */
@@ -53,6 +61,6 @@ export type BrowseItem =
   | { readonly kind: 'record'; readonly record: PrintedRecord }
   | ({ readonly kind: 'done' } & BrowseOutcome)
   | { readonly kind: 'lines'; readonly text: string }
-  | { readonly kind: 'progress'; readonly scanned: number; readonly offsetCount: number }
+  | ({ readonly kind: 'progress' } & ScanProgress)
   | ({ readonly kind: 'printed' } & PrintedOutcome)
   | ({ readonly kind: 'notes' } & FollowNotes)

@@ -104,6 +104,13 @@ export interface PlanReport {
   readonly aroundMs: readonly number[]
 }
 
+/** How much a scan is going to read at most. */
+export interface ScanSize {
+  readonly offsetCount: number
+  /** An estimate. Null if the brokers report no sizes, and missing if it was not measured. */
+  readonly bytes?: number | null
+}
+
 export interface LeftOut {
   /** The one with the most bytes first. */
   readonly topics: readonly string[]

@@ -2,7 +2,7 @@
 // values, sum, percentiles and so on. The request can group the records by a second field (`by`), count only the newest record of each key
 // (`latest`), and limit the number of values and groups that are returned (`top`). The main type is `FieldStats`, at the end.
 import type { FormatHint } from './records.ts'
-import type { FieldHint, QueryExplanation } from './search.ts'
+import type { FieldHint, PlanReport, QueryExplanation, ScanSize } from './search.ts'
 import type { Coverage } from '../coverage.ts'
 import type { InTopicSet } from '../topic-set.ts'
 
@@ -130,4 +130,8 @@ export interface FieldStats {
   /** Which of the requested records were actually read. */
   readonly coverage: Coverage
   readonly tookMs: number
+  /** Internal. Set in the last item of a planned request. */
+  readonly plan?: PlanReport
+  /** Internal. Set while a request with `measuresSize` is running. */
+  readonly size?: ScanSize
 }

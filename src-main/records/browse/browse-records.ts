@@ -10,7 +10,7 @@ import { formatPart } from '../search/filters/record-filter.ts'
 import { listGaps } from '../../contract/coverage.ts'
 import { createGap } from '../../shared/gaps.ts'
 import { listHintMessages } from '../../shared/query/explanation.ts'
-import type { BrowseOutcome, PrintedRecord } from '../../contract/views/browse.ts'
+import type { BrowseOutcome, PrintedRecord, ScanProgress } from '../../contract/views/browse.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { matchTask } from '../scan-workers/match-task.ts'
 import type { OpenTopic, ScanTask } from '../scan-workers/scan-task.ts'
@@ -33,14 +33,16 @@ import {
   selectSingleTopic,
   TopicPass,
 } from '../topic-set/topic-pass.ts'
-import { planSearch } from '../topic-set/search-plan.ts'
+import { measureScan, planSearch, type SearchPlan } from '../topic-set/search-plan.ts'
 import { selectTopics, type TopicSetSelection, type TopicSetSource } from '../topic-set/selected-topics.ts'
 
 interface BrowseOptions extends PassContext {
   /** Fields that the caller displays. The result has a hint for each one that no record has. */
   readonly watched?: readonly string[] | undefined
   /** `offsetCount` is the size of the selected ranges. A search for the newest records may end long before that. */
-  readonly onProgress?: (scanned: number, offsetCount: number) => void
+  readonly onProgress?: (progress: ScanProgress) => void
+  /** Adds the size in bytes to the progress, and reports that before the first record. */
+  readonly measuresSize?: boolean | undefined
   /** Called before any record is read. */
   readonly onSelected?: (topics: readonly ReadableTopic[]) => void
 }
@@ -67,6 +69,7 @@ type OnBrowsedRecords = (records: readonly (BrowsedRecord & FoundRecord)[]) => P
 export interface FormattedOutput<Output extends { readonly earliestMs: number }> {
   readonly task: ScanTask<Output>
   readonly onOutput: PassListener<Output>['onOutput']
+  readonly countMatches?: (output: Output) => number
 }
 
 /**
@@ -84,12 +87,16 @@ export async function browseRecords<Output extends { readonly earliestMs: number
   const { start, newest = null, filter = null } = request.selection
   const topics = await failIfInterrupted('createDecoding' in request ? selectSet(request) : selectTopic(request), signal)
   const plan = await failIfInterrupted(planSearch(topics, request), signal)
+  const size = request.measuresSize === true ? await failIfInterrupted(measureScan(topics, plan, request), signal) : undefined
+  let matchCount = 0
   request.onSelected?.(topics)
   const onClose = newest === null && 'onTopicEnd' in request ? request.onTopicEnd : undefined
   const openScan = <TaskOutput>(task: ScanTask<TaskOutput>) => {
     const pass = new TopicPass(topics, task, { ...request, onClose, plan })
     const offsetCount = countOffsets(pass.plannedRanges)
-    return { pass, signal, reportProgress: () => request.onProgress?.(pass.scanned, offsetCount) }
+    const reportProgress = () => request.onProgress?.({ offsetCount, ...size, scanned: pass.scanned, matches: matchCount })
+    if (size !== undefined) reportProgress()
+    return { pass, signal, reportProgress }
   }
   // Timestamps need not ascend, so a record after the start offset can be older than the start time.
   const startTimeMs = start.kind === 'time' ? start.timestampMs : 0
@@ -98,9 +105,10 @@ export async function browseRecords<Output extends { readonly earliestMs: number
     const scan = openScan(formatted.task)
     const { isInterrupted } = await scanTopicForward(scan, (output, partition, origin) => {
       hasRecordsBeforeStart ||= output.earliestMs < startTimeMs
+      matchCount += formatted.countMatches?.(output) ?? 0
       return formatted.onOutput(output, partition, origin)
     })
-    return summarizeOutcome(scan.pass, { isInterrupted, hasRecordsBeforeStart })
+    return summarizeOutcome(scan.pass, plan, { isInterrupted, hasRecordsBeforeStart })
   }
   // A forward scan can end at any match, so each batch's are delivered at once.
   const settings = { matchParts: keyAndValue, hintedFields: request.watched, ...(newest === null && { flushBytes: 1 }) }
@@ -112,13 +120,14 @@ export async function browseRecords<Output extends { readonly earliestMs: number
   }
   const deliverMatches = (matches: readonly LogRecord[], partition: number, origin: OpenTopic) => {
     const records = matches.filter(shouldShow).map(record => ({ topic: origin.decoding.topic, partition, record, origin }))
+    matchCount += records.length
     return records.length === 0 || deliver(records)
   }
   const { isInterrupted } =
     newest === null
       ? await scanTopicForward(scan, deliverMatches)
-      : await scanTopicForNewest({ ...scan, shouldShow, deliver }, newest)
-  return summarizeOutcome(scan.pass, { isInterrupted, hasRecordsBeforeStart })
+      : await scanTopicForNewest({ ...scan, shouldShow, deliver, onMatch: () => matchCount++ }, newest)
+  return summarizeOutcome(scan.pass, plan, { isInterrupted, hasRecordsBeforeStart })
 }
 
 /** A damaged record is shown only without a filter, because it cannot be checked against one. */
@@ -159,6 +168,7 @@ const recordsBeforeStartNote = 'some later records have times before the start; 
 
 function summarizeOutcome<Output>(
   pass: TopicPass<Output>,
+  plan: SearchPlan | undefined,
   { isInterrupted, hasRecordsBeforeStart }: Record<'isInterrupted' | 'hasRecordsBeforeStart', boolean>,
 ): BrowseOutcome {
   // The search as a whole fails only if the filter has failed on every record.
@@ -181,6 +191,7 @@ function summarizeOutcome<Output>(
     explanation,
     formatHints: pass.listFormatHints(),
     problem: describeUnreadable(pass.topics),
+    ...(plan && { plan: plan.report() }),
   }
 }
 

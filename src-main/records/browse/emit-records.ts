@@ -6,7 +6,7 @@ import { browseRecords, type BrowseRequest, createDecodeFailureCounter, toRecord
 
 /** Serves `records.browse`. */
 export async function emitPrintedRecords(
-  { topic, partitions, start, untilMs, filter, count, keeps, charactersMax }: ParsedOf<'records.browse'>,
+  { topic, partitions, start, untilMs, filter, count, keeps, charactersMax, plan }: ParsedOf<'records.browse'>,
   source: Omit<BrowseRequest, 'selection'> & { readonly decoding: Decoding },
   emit: (item: BrowseItem) => void,
 ): Promise<void> {
@@ -17,7 +17,7 @@ export async function emitPrintedRecords(
       ? text
       : `${text.slice(0, charactersMax)}… (${text.length - charactersMax} more characters)`
   const decodeFailures = createDecodeFailureCounter()
-  const selection = { topic, partitions, start, untilMs, filter, newest: keeps === 'newest' ? count : null }
+  const selection = { topic, partitions, start, untilMs, filter, plan, newest: keeps === 'newest' ? count : null }
   let emitted = 0
   const outcome = await browseRecords({ ...source, selection }, records => {
     for (const found of records.slice(0, count - emitted)) {

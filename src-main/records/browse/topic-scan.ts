@@ -29,6 +29,7 @@ interface RangeScan<Output> {
 interface NewestScan extends RangeScan<readonly LogRecord[]> {
   readonly shouldShow: (record: LogRecord) => boolean
   readonly deliver: (records: readonly FoundRecord[]) => unknown
+  readonly onMatch: () => void
 }
 
 export async function scanTopicForward<Output>(
@@ -67,6 +68,7 @@ export async function scanTopicForNewest(scan: NewestScan, count: number): Promi
   const trimThreshold = 2 * count + extraMatchesBeforeTrim
   const toMatch = (partition: number, record: LogRecord, origin: OpenTopic): NewestMatch | undefined => {
     if (!shouldShow(record)) return undefined
+    scan.onMatch()
     if (matchesSoFar.length > trimThreshold) trimToNewest(matchesSoFar, count)
     const match = { partition, record, origin, offset: record.offset, timestampMs: record.timestampMs, ...inTopic(origin.topic) }
     matchesSoFar.push(match)

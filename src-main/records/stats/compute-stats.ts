@@ -6,7 +6,7 @@ import { badInput, toFailure } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { listGaps, toSentence } from '../../contract/coverage.ts'
 import { formatField, isShorthand, parseField } from '../../contract/fields/record-field.ts'
-import type { OffsetRange } from '../../contract/views/search.ts'
+import type { OffsetRange, ScanSize } from '../../contract/views/search.ts'
 import type { FieldStats } from '../../contract/views/stats.ts'
 import { type Decoding, newDecoding } from '../../formats/decoders/decoding.ts'
 import { newestMatchRanges } from '../search/newest.ts'
@@ -27,7 +27,7 @@ import {
   selectSingleTopic,
   TopicPass,
 } from '../topic-set/topic-pass.ts'
-import { planSearch, type SearchPlan } from '../topic-set/search-plan.ts'
+import { measureScan, planSearch, type SearchPlan } from '../topic-set/search-plan.ts'
 import { listPlanGaps } from '../../shared/plan-gaps.ts'
 import { selectTopics, type TopicSetSelection, type TopicSetSource } from '../topic-set/selected-topics.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -42,7 +42,8 @@ const reportCostFactor = 30
 /** Progress runs from 0 to 1. */
 const fullProgress = 1
 
-type StatsOptions = Pick<ParsedOf<'records.stats'>, 'field' | 'top' | 'by' | 'latest'> & Pick<RecordSelection, 'newest' | 'plan'>
+type StatsOptions = Pick<ParsedOf<'records.stats'>, 'field' | 'top' | 'by' | 'latest' | 'measuresSize'> &
+  Pick<RecordSelection, 'newest' | 'plan'>
 
 interface StatsJob<Selection = unknown> extends PassContext, Pick<SelectionSource, 'client'> {
   readonly request: Selection & StatsOptions
@@ -121,6 +122,7 @@ class StatsRun {
   readonly #latest: { readonly records: LatestRecords; readonly pass: TopicPass<null> } | undefined
   readonly #plan: SearchPlan | undefined
   readonly #reportIfDue: () => void
+  #size: ScanSize | undefined
 
   constructor(job: StatsJob, topics: readonly ReadableTopic[], plan: SearchPlan | undefined, startMs: number) {
     const { field, by, latest } = job.request
@@ -141,6 +143,10 @@ class StatsRun {
   }
 
   async read(): Promise<void> {
+    if (this.#request.measuresSize === true) {
+      this.#size = await measureScan(this.pass.topics, this.#plan, this.#job)
+      this.#reportIfDue()
+    }
     await this.#latest?.pass.readAll({ onOutput: this.#reportIfDue })
     const onOutput = (values: FieldValues) => {
       addFieldValues(values, this.#summary)
@@ -175,6 +181,7 @@ class StatsRun {
       notes: [...listGaps(coverage), ...figures.notes],
       coverage,
       tookMs: Math.round(performance.now() - this.#startMs),
+      ...(isFinal ? this.#plan && { plan: this.#plan.report() } : this.#size && { size: this.#size }),
     }
   }
 

@@ -2,7 +2,7 @@
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { aroundTimesMax, type PlanRequest } from '../../contract/calls/search.ts'
 import { inTopic } from '../../contract/topic-set.ts'
-import type { LeftOut, OffsetRange, PlanReport } from '../../contract/views/search.ts'
+import type { LeftOut, OffsetRange, PlanReport, ScanSize } from '../../contract/views/search.ts'
 import { lateMarginMs } from '../../shared/plan-gaps.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { type LookupSource, lookUpOffsetsAt, type MeasuredTopic, measureTopics, sampleRecordSize } from './measure-topics.ts'
@@ -58,6 +58,21 @@ export async function planSearch(topics: readonly ReadableTopic[], source: Looku
     !topic.isSizeKnown && estimateBytes(topic.ranges) > assumedShare ? await sampleRecordSize(topic) : topic,
   )
   return new SearchPlan(sampled, { ...request, budgetBytes, shareBytes: findShare(sampled) }, source)
+}
+
+/** Estimates what a pass over the topics downloads, with or without a plan. */
+export async function measureScan(
+  topics: readonly ReadableTopic[],
+  plan: SearchPlan | undefined,
+  source: LookupSource,
+): Promise<ScanSize> {
+  if (plan !== undefined) return { offsetCount: countOffsets(plan.listChosen()), bytes: plan.report().plannedBytes }
+  const measured = await measureTopics(topics, source, { stopsAfterRange: false })
+  const ranges = measured.flatMap(it => it.ranges)
+  return {
+    offsetCount: countOffsets(ranges),
+    bytes: measured.every(it => it.isSizeKnown) ? Math.round(estimateBytes(ranges)) : null,
+  }
 }
 
 interface Budget extends Pick<PlanRequest, 'aroundMs'> {

@@ -25,6 +25,7 @@ export interface LineSettings {
 }
 
 export interface BrowsedLines extends Lines {
+  readonly matchCount: number
   /** The keys and values that are shown in hex because they could not be decoded. */
   readonly failures: { readonly count: number; readonly first: string } | undefined
   readonly poison: PoisonCount | undefined
@@ -59,6 +60,7 @@ export const browseTask = defineTask<LineSettings, BrowsedLines>('browse', setti
   hintedFields: settings.hintedFields,
   flushBytes: 1,
   createCollector(topic) {
+    let matchCount = 0
     let failures: BrowsedLines['failures']
     let poison: BrowsedLines['poison']
     const { style } = settings
@@ -91,8 +93,10 @@ export const browseTask = defineTask<LineSettings, BrowsedLines>('browse', setti
     }
     const lines = new LineCollector(topic, { order: settings.order, readsInPlace: false }, (out, partition, record) => {
       const line = isShown(record, settings) ? formatAndJudge(partition, record) : undefined
-      if (line !== undefined) out.text(`${line}\n`)
-      return line !== undefined
+      if (line === undefined) return false
+      out.text(`${line}\n`)
+      matchCount += 1
+      return true
     })
     return {
       readsInPlace: false,
@@ -102,7 +106,8 @@ export const browseTask = defineTask<LineSettings, BrowsedLines>('browse', setti
         return lines.sizeBytes
       },
       take() {
-        const taken = { ...lines.take(), failures, poison }
+        const taken = { ...lines.take(), matchCount, failures, poison }
+        matchCount = 0
         failures = undefined
         poison = undefined
         return taken

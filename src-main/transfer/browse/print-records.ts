@@ -30,7 +30,11 @@ export async function printRecords(
         await printer.addRecords(records)
         return true
       },
-      { task: printer.task, onOutput: (lines, partition, topic) => printer.addLines(lines, partition, topic) },
+      {
+        task: printer.task,
+        onOutput: (lines, partition, topic) => printer.addLines(lines, partition, topic),
+        countMatches: lines => lines.matchCount,
+      },
     )
     await printer.finish()
     const notes = [...outcome.notes, ...printer.decodeFailures.notes(), ...printer.listPoisonNotes()]

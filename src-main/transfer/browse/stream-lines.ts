@@ -1,6 +1,6 @@
 import { streamEmitted } from '../../base/calls/emitted.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { BrowseItem, FollowNotes, PrintedOutcome } from '../../contract/views/browse.ts'
+import type { BrowseItem, FollowNotes, PrintedOutcome, ScanProgress } from '../../contract/views/browse.ts'
 import type { TopicSetSource } from '../../records/topic-set/selected-topics.ts'
 import type { PassContext } from '../../records/topic-set/topic-pass.ts'
 import { followRecords } from './follow-records.ts'
@@ -17,7 +17,7 @@ const progressIntervalMs = 500
 
 /** Serves `records.browse` for the command. The scan pauses until its last lines have been read. */
 export async function* streamLines(
-  { topic, partitions, start, untilMs, filter }: Request,
+  { topic, partitions, start, untilMs, filter, plan }: Request,
   {
     decoders,
     isSet,
@@ -28,6 +28,7 @@ export async function* streamLines(
     order,
     hintedFields,
     printedMax,
+    measuresSize,
     follow,
     muted,
   }: NonNullable<Request['lines']>,
@@ -35,7 +36,7 @@ export async function* streamLines(
 ): AsyncGenerator<BrowseItem, void> {
   const { client, createDecoding, threads } = source
   const names = decoders.map(it => it.topic)
-  const selection = { partitions, start, untilMs, filter, isolation, untilOffset, newest }
+  const selection = { partitions, start, untilMs, filter, isolation, untilOffset, newest, plan }
   const target = isSet
     ? { createDecoding, selection: { ...selection, topics: { kind: 'names', names } as const } }
     : { decoding: createDecoding(topic), selection: { ...selection, topic } }
@@ -55,14 +56,14 @@ export async function* streamLines(
       })
     }
     let progressDueMs = 0
-    const onProgress = (scanned: number, offsetCount: number) => {
+    const onProgress = (progress: ScanProgress) => {
       const nowMs = client.env.clock.monotonicMs()
       if (nowMs < progressDueMs) return
       progressDueMs = nowMs + progressIntervalMs
-      emit({ item: { kind: 'progress', scanned, offsetCount } })
+      emit({ item: { kind: 'progress', ...progress } })
     }
     await client.refresh(names, { signal })
-    const request = { ...target, client, threads, signal, onProgress }
+    const request = { ...target, client, threads, signal, onProgress, measuresSize }
     const onPrinted = (outcome: PrintedOutcome) => {
       signal.throwIfAborted()
       emit({ item: { kind: 'printed', ...outcome } })

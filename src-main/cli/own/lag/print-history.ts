@@ -1,6 +1,6 @@
 // `lag --since`.
 import { FailureError } from '../../../contract/failure.ts'
-import { parseSizeBytes } from '../../../shared/text/amounts.ts'
+import { parseDownloadLimit } from '../records/max-download.ts'
 import { formatBytes, formatCount } from '../../../shared/text/numbers.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
 import type { CommandContext } from '../../shell/command.ts'
@@ -26,7 +26,7 @@ export async function printHistory(context: CommandContext<typeof historyOptions
   const { given, io } = context
   const timeZone = localTimeZone()
   const range = parseHistoryRange({ since, until: given.until }, { timeZone, nowMs: Date.now() }, printNotes(io))
-  const bytesMax = parseDownloadLimit(given['max-download'])
+  const bytesMax = given['max-download'] === undefined ? null : parseDownloadLimit(given['max-download'])
   const cluster = await CommandCluster.find(context)
   const source = await openGroupSource(cluster)
   const listsAll = given.group.length === 0
@@ -64,13 +64,6 @@ export async function printHistory(context: CommandContext<typeof historyOptions
   await io.write(
     `${JSON.stringify(histories.map(it => ({ ...toJsonSummary(it), samples: it.history.samples.map(toJsonPoint) })))}\n`,
   )
-}
-
-function parseDownloadLimit(size: string | undefined): number | null {
-  if (size === undefined) return null
-  const { value, ambiguity } = parseSizeBytes(size, 'decimal')
-  if (value === undefined) throw new UsageFailure(`--max-download ${size}: ${ambiguity ?? 'write a size, such as 100MB'}`)
-  return Math.ceil(value)
 }
 
 /** The next run starts again from nothing, and the estimate may be low. */

@@ -1,5 +1,5 @@
 // Prints the records that `browse` has selected, either through the running app or in this process.
-import type { BrowseItem, PrintedOutcome } from '../../../contract/views/browse.ts'
+import type { BrowseItem, PrintedOutcome, ScanProgress } from '../../../contract/views/browse.ts'
 import { type PrintSettings, printRecords } from '../../../transfer/browse/print-records.ts'
 import type { FollowOptions } from '../../../transfer/browse/follow-records.ts'
 import type { RecordSelection } from '../../../records/search/record-selection.ts'
@@ -18,13 +18,14 @@ export interface BrowseJob {
   readonly target: string | TypedTopicSet
   readonly selection: Omit<ParsedSelection, 'start' | 'partitions'> &
     Pick<RecordSelection, 'start' | 'partitions'> &
-    Partial<Pick<RecordSelection, 'isolation'>>
+    Partial<Pick<RecordSelection, 'isolation' | 'plan'>>
   readonly settings: PrintSettings
   /** For the topics that `decodersByTopic` doesn't list. */
   readonly decoders: DecoderFlags
   readonly decodersByTopic: ReadonlyMap<string, DecoderFlags>
   readonly write: CommandIo['write']
-  readonly onProgress: (scanned: number, offsetCount: number) => void
+  readonly onProgress: (progress: ScanProgress) => void
+  readonly measuresSize: boolean
   readonly follow: FollowOptions | undefined
 }
 
@@ -37,7 +38,7 @@ export function runBrowseJob(cluster: CommandCluster, job: BrowseJob): Promise<P
 const findDecoders = (job: BrowseJob, topic: string): DecoderFlags => job.decodersByTopic.get(topic) ?? job.decoders
 
 async function browseHere(cluster: CommandCluster, job: BrowseJob): Promise<PrintedOutcome> {
-  const { target, selection, settings, write, onProgress, follow } = job
+  const { target, selection, settings, write, onProgress, measuresSize, follow } = job
   const print = async (request: Parameters<typeof printRecords>[0]) => {
     if (follow === undefined) return await printRecords(request, settings, write)
     const { followRecords } = await import('../../../transfer/browse/follow-records.ts')
@@ -45,7 +46,7 @@ async function browseHere(cluster: CommandCluster, job: BrowseJob): Promise<Prin
   }
   const { io } = cluster.context
   const decodeWith = (source: OpenCluster) => (topic: string) => selectDecoding(findDecoders(job, topic), source, topic)
-  const common = { signal: io.signal, threads: io.scanThreads, onProgress }
+  const common = { signal: io.signal, threads: io.scanThreads, onProgress, measuresSize }
   if (typeof target === 'string') {
     const source = await openCluster(cluster, [target])
     const request = { ...common, client: source.client, decoding: decodeWith(source)(target) }
@@ -60,7 +61,7 @@ async function browseHere(cluster: CommandCluster, job: BrowseJob): Promise<Prin
 }
 
 async function browseInApp(app: AppCalls, { context }: CommandCluster, job: BrowseJob): Promise<PrintedOutcome> {
-  const { target, settings, follow } = job
+  const { target, settings, measuresSize, follow } = job
   const { partitions, untilOffset, newest, isolation, ...selection } = job.selection
   // The app would show the records of an unknown decoder in hex.
   const { decoders: known } = await openWithoutCluster(context)
@@ -70,14 +71,24 @@ async function browseInApp(app: AppCalls, { context }: CommandCluster, job: Brow
   const names = isSet ? (await listDecodersOfSet(app, target, job.decoders)).topics.names : [target]
   const decoders = names.map(topic => ({ topic, ...toDecoderInput(findDecoders(job, topic)) }))
   const { hasFilter: _hasFilter, ...format } = settings
-  const lines = { ...format, decoders, isSet, isolation, untilOffset, newest, follow: follow?.topics, muted: follow?.muted }
+  const lines = {
+    ...format,
+    decoders,
+    isSet,
+    isolation,
+    untilOffset,
+    newest,
+    measuresSize,
+    follow: follow?.topics,
+    muted: follow?.muted,
+  }
   const outputFailed = new AbortController()
   const signal = AbortSignal.any([context.io.signal, outputFailed.signal])
   let lastWrite = Promise.resolve()
   let printed: PrintedOutcome | undefined
   // The result resolves when the output can take the next item.
   const onItem = (item: BrowseItem): unknown => {
-    if (item.kind === 'progress') job.onProgress(item.scanned, item.offsetCount)
+    if (item.kind === 'progress') job.onProgress(item)
     if (item.kind === 'printed') {
       printed = item
       follow?.onPrinted(item)

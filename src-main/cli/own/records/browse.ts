@@ -9,8 +9,8 @@ import { describeHint, schemaOptions } from './command-decoding.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
-import { createProgressPrinter } from '../../shell/progress.ts'
-import { formatCount, plural } from '../../../shared/text/numbers.ts'
+import { adviseOnLimit, maxDownloadOptions, parsePlan } from './max-download.ts'
+import { createScanProgressPrinter, type ScanProgressPrinter } from './scan-progress.ts'
 import { parseSelection, printNotes, selectionOptions } from './selection-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { assertAppliesToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
@@ -26,6 +26,7 @@ const options = {
     ...selectionOptions.newest,
     help: `the newest matching records, by time; ${newestDefault} without --from or --offsets`,
   },
+  ...maxDownloadOptions,
   ...schemaOptions,
   view: text('NAME', 'a view saved in the app, with its columns and order; other options override it'),
   values: flag('print only the decoded values, one per line, such as for jq'),
@@ -43,13 +44,18 @@ export const browse = defineCommand({
     'orders --from earliest --values | jq .total',
     'orders --follow --query Lagos',
     'orders -b kafka:9092 --key C-1041',
-    '--all-topics --query ORD-100500',
+    '--all-topics --query ORD-100500 --max-download 100MB',
     "--view 'Large orders' --from -1d",
   ],
   async run(context) {
     const savedView = await openRequestedView(context)
     const plan = planBrowse(context, savedView)
-    const outcome = await runBrowseJob(await CommandCluster.find(context), createJob(context, plan))
+    const cluster = await CommandCluster.find(context)
+    const progress = createScanProgressPrinter(context, {
+      hasFilter: plan.selection.filter !== null,
+      suggestsLimit: typeof plan.target !== 'string' && plan.selection.plan === undefined,
+    })
+    const outcome = await runBrowseJob(cluster, createJob(context, plan, progress)).finally(() => progress.postpone())
     // With `--follow`, this was reported before the new records.
     if (!context.given.follow) reportOutcome(context, plan, outcome)
     if (outcome.problem !== null) throw new CommandFailure(withoutControls(outcome.problem))
@@ -66,6 +72,8 @@ function reportOutcome(context: Context, { savedView }: BrowsePlan, outcome: Pri
   const { given, io } = context
   for (const hint of outcome.formatHints) io.printError(`Note: ${describeHint(hint, hintStyle)}`)
   reportNotes(context, outcome)
+  const advice = adviseOnLimit(outcome.plan)
+  if (advice !== undefined) io.printError(`Note: ${advice}`)
   if (!given.json) for (const note of outcome.uncommittedNotes) io.printError(`Note: ${note}; --json marks them`)
   if (outcome.isCut) {
     const subject = savedView === undefined ? 'matches' : 'records of the view'
@@ -106,7 +114,7 @@ function planBrowse(context: Context, savedView: BrowsedView | undefined) {
   // A search looks for one more match than it prints, to know whether there are more. Plain `browse TOPIC` asks only for the newest.
   const isSearch = savedView !== undefined || selection.filter !== null || selection.untilMs !== null
   const newest = usesDefaultLimit ? newestDefault + Number(isSearch) : selection.newest
-  return { target, savedView, selection: { ...selection, newest }, usesDefaultLimit }
+  return { target, savedView, selection: { ...selection, newest, plan: parsePlan(given['max-download']) }, usesDefaultLimit }
 }
 
 type BrowsePlan = ReturnType<typeof planBrowse>
@@ -128,10 +136,11 @@ function choosePrintSettings({ given }: Context, { target, savedView, selection,
   }
 }
 
-function createJob(context: Context, plan: BrowsePlan): BrowseJob {
+function createJob(context: Context, plan: BrowsePlan, progress: ScanProgressPrinter): BrowseJob {
   const { given, io } = context
   const { target, savedView, selection } = plan
-  const progressPrinter = createProgressPrinter(context)
+  // Without a filter, the newest records are found at once, whatever the size of their topics.
+  const mayBeLong = selection.filter !== null || selection.newest === null
   return {
     target,
     selection,
@@ -147,16 +156,20 @@ function createJob(context: Context, plan: BrowsePlan): BrowseJob {
       ? {
           topics: typeof target === 'string' ? { kind: 'names', names: [target] } : target,
           muted: typeof target === 'string' ? undefined : target.muted,
-          onPrinted: outcome => reportOutcome(context, plan, outcome),
+          onPrinted(outcome) {
+            progress.postpone()
+            reportOutcome(context, plan, outcome)
+          },
           onNotes: notes => reportNotes(context, notes),
         }
       : undefined,
     async write(data) {
+      // No progress line is needed while records are being printed, however long a pager blocks them.
+      progress.postpone()
       await io.write(data)
-      // No progress line is needed while records are being printed.
-      progressPrinter.postpone()
+      progress.postpone()
     },
-    onProgress: (scanned, offsetCount) =>
-      progressPrinter.report(() => `${plural(scanned, 'record')} searched, of at most ${formatCount(offsetCount)}`),
+    measuresSize: progress.isShown && mayBeLong,
+    onProgress: latest => progress.report(latest),
   }
 }

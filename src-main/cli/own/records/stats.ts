@@ -19,7 +19,9 @@ import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
-import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
+import { countLeftOut } from '../../../shared/plan-gaps.ts'
+import { adviseOnLimit, maxDownloadOptions, parsePlan } from './max-download.ts'
+import { createScanProgressPrinter } from './scan-progress.ts'
 import { describeHint, schemaOptions } from './command-decoding.ts'
 import { openStats, readStatsUntilInterrupted } from './read-stats.ts'
 import { parseSelection, printNotes, selectionOptions } from './selection-options.ts'
@@ -33,6 +35,7 @@ const options = {
   top: typedInteger('COUNT', 'how many of the most frequent values or groups to print, up to 1000; default 20'),
   ...selectionOptions,
   ...topicSetOptions,
+  ...maxDownloadOptions,
   ...schemaOptions,
 }
 
@@ -46,15 +49,29 @@ export const stats = defineCommand({
     const { field, by, latest, top } = given
     const target = parseTopicOrSet(context)
     if (field === undefined) throw new UsageFailure('name a field, such as --field value.city')
-    const request = { field, by, latest, top, ...parseSelection(given, { onNote: printNotes(io) }) }
+    const plan = parsePlan(given['max-download'])
+    // Both would pick their records from whichever parts were read, and download them a second time.
+    const conflict = latest ? '--latest' : given.newest === undefined ? undefined : '--newest'
+    if (plan !== undefined && conflict !== undefined) throw new UsageFailure(`give --max-download or ${conflict}, not both`)
+    const request = { field, by, latest, top, plan, ...parseSelection(given, { onNote: printNotes(io) }) }
     if (typeof target !== 'string') assertAppliesToSet(request)
-    const read = await openStats(await CommandCluster.find(context), target, request)
-    const printer = createProgressPrinter(context)
-    const { formatHint, ...result } = await readStatsUntilInterrupted(read, io.signal, ({ progress, recordsRead }) =>
-      printer.report(() => `${formatProgressPercent(progress)}: ${plural(recordsRead, 'record')} read`),
-    )
+    const hasFilter = request.filter !== null
+    const suggestsLimit = typeof target !== 'string' && plan === undefined && conflict === undefined
+    const printer = createScanProgressPrinter(context, { hasFilter, suggestsLimit })
+    const measuresSize = printer.isShown && (hasFilter || request.newest === null)
+    const read = await openStats(await CommandCluster.find(context), target, {
+      ...request,
+      ...(measuresSize && { measuresSize }),
+    })
+    const onProgress = ({ size, progress, recordsRead, recordsMatched }: FieldStats) =>
+      printer.report({ ...size, fraction: progress, scanned: recordsRead, matches: recordsMatched })
+    const finalStats = await readStatsUntilInterrupted(read, io.signal, onProgress).finally(() => printer.postpone())
+    const { formatHint, plan: report, size: _size, ...result } = finalStats
     const lines = given.json ? [JSON.stringify(result)] : formatStats(result)
     await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    const advice = adviseOnLimit(report)
+    if (advice !== undefined)
+      io.printError(`Note: the statistics leave out up to ${plural(countLeftOut(report), 'record')}; ${advice}`)
     // A format hint suggests another decoder, by its flag. The other hints are about the query.
     if (formatHint !== undefined) io.printError(`Note: ${describeHint(formatHint, 'flag')}`)
     for (const { message } of result.explanation.hints) io.printError(`Note: ${withoutControls(message)}`)
