@@ -7,11 +7,13 @@ import { withSend } from '../../../src-main/base/with-send.ts'
 import { topicSetCalls } from '../../../src-main/contract/calls/topic-set.ts'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { listGaps } from '../../../src-main/contract/coverage.ts'
+import type { ScanProgress } from '../../../src-main/contract/views/browse.ts'
 import type { ScanItem } from '../../../src-main/contract/views/search.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import { browseRecords } from '../../../src-main/records/browse/browse-records.ts'
 import { scanTopicSet } from '../../../src-main/records/search/scan-loop.ts'
 import { computeTopicSetStats } from '../../../src-main/records/stats/compute-stats.ts'
+import { printRecords } from '../../../src-main/transfer/browse/print-records.ts'
 import { text } from '../../helpers/clients/broker-requests.ts'
 import { type Simulated, simulate } from '../../helpers/simulation/simulated-cluster.ts'
 
@@ -153,3 +155,17 @@ it('leaves nothing out of topics that fit', () =>
     const { topics, done, gaps } = await scan(sim.client, { filter: query('O-100-A'), plan: {} })
     expect([topics, gaps, done.remaining]).toEqual([['clicks', 'orders'], [], []])
   }))
+
+it.each([null, 5])('reports the size of browse before its first record, and then its matches (newest: %s)', newest =>
+  simulate({}, async sim => {
+    await fill(sim)
+    const reports: ScanProgress[] = []
+    const range = { topics: { kind: 'all' }, start: { kind: 'oldest' }, untilMs: null } as const
+    const request = { client: sim.client, signal, createDecoding, selection: { ...range, filter: query('O-100-A'), newest } }
+    const settings = { style: 'text', order: undefined, hasFilter: true, hintedFields: undefined, printedMax: undefined } as const
+    await printRecords({ ...request, measuresSize: true, onProgress: it => reports.push(it) }, settings, async () => undefined)
+    expect(reports[0]).toMatchObject({ scanned: 0, matches: 0, offsetCount: 660 })
+    expect(reports[0]?.bytes).toBeGreaterThan(2_400_000)
+    expect(reports.at(-1)).toMatchObject({ scanned: 660, matches: 2 })
+  }),
+)

@@ -1,0 +1,32 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { createScanProgressPrinter } from '../../../src-main/cli/own/records/scan-progress.ts'
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+function start(bytes: number | null, isErrorTerminal = true) {
+  const lines: string[] = []
+  const io = { isErrorTerminal, printError: (line: string) => lines.push(line) }
+  const printer = createScanProgressPrinter({ io, given: { json: false } }, { hasFilter: true, suggestsLimit: true })
+  printer.report({ scanned: 0, matches: 0, offsetCount: 1_000, bytes })
+  return { lines, printer }
+}
+
+it('announces a large scan at once, and mentions the flag only then', () => {
+  const { lines, printer } = start(950e6)
+  vi.advanceTimersByTime(2_000)
+  printer.report({ scanned: 500, matches: 1, offsetCount: 1_000, bytes: 950e6 })
+  expect(lines).toEqual([
+    expect.stringMatching(/^0%: 0 records searched, of at most 1,000 \(about 950 MB\); 0 matches\. .*--max-download/),
+    '50%: 500 records searched, of at most 1,000 (about 950 MB); 1 match',
+  ])
+  expect(start(950e6, false).lines).toEqual([])
+})
+
+it('shows a slow scan before its first record, but not one that has ended', () => {
+  const [slow, ended] = [start(null), start(null)]
+  ended.printer.postpone()
+  expect(slow.lines).toEqual([])
+  vi.advanceTimersByTime(10_000)
+  expect([slow.lines, ended.lines]).toEqual([['0%: 0 records searched, of at most 1,000; 0 matches'], []])
+})
