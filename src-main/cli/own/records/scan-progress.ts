@@ -1,4 +1,7 @@
 // The progress line of `browse` and `stats`.
+import type { CancelTimer, Clock, Timers } from '../../../../broker-core/kafka/env/clock.ts'
+import { nodeClock } from '../../../../broker-core/kafka/env/node/clock.ts'
+import { nodeTimers } from '../../../../broker-core/kafka/env/node/timers.ts'
 import type { ScanProgress } from '../../../contract/views/browse.ts'
 import type { ScanSize } from '../../../contract/views/search.ts'
 import { formatBytes, formatCount, plural } from '../../../shared/text/numbers.ts'
@@ -42,13 +45,14 @@ export interface ScanProgressPrinter {
 export function createScanProgressPrinter(
   context: Parameters<typeof createProgressPrinter>[0],
   { hasFilter, suggestsLimit }: LineOptions,
+  time: Clock & Timers = { ...nodeClock, ...nodeTimers },
 ): ScanProgressPrinter {
-  const printer = createProgressPrinter(context)
+  const printer = createProgressPrinter(context, () => time.monotonicMs())
   let latest: Progress | undefined
-  let timer: NodeJS.Timeout | undefined
+  let cancelFirstLine: CancelTimer | undefined
   const print = (advice = '') =>
     printer.report(() => {
-      clearTimeout(timer)
+      cancelFirstLine?.()
       return `${describeProgress(latest ?? { scanned: 0 }, hasFilter)}${advice}`
     })
   const printNow = (advice?: string) => {
@@ -63,11 +67,11 @@ export function createScanProgressPrinter(
       latest = progress
       if (isFirst && isLarge({ offsetCount: 0, ...progress }))
         return printNow(suggestsLimit ? '. To read only parts of the large topics, add --max-download 50MB' : '')
-      if (isFirst) timer = setTimeout(() => printNow(), intervalMs).unref()
+      if (isFirst) cancelFirstLine = time.after(intervalMs, () => printNow(), { isBackground: true })
       print()
     },
     postpone() {
-      clearTimeout(timer)
+      cancelFirstLine?.()
       printer.postpone()
     },
   }
