@@ -96,7 +96,26 @@ function classifyJson(json: string, text: string, name: string): ContentKind {
 
 /** By convention, a name that ends in one of these says what happened, or else describes only how the record was transported. */
 const tellingName =
-  /\b(?:event(?: code)?|type|action|method|verb|status|state|result|success|severity|reason|error|summary|name|title|user|instance|uri|url|path|amount|total|price)$|name$/
+  /\b(?:event(?: code)?|type|action|method|verb|status|state|result|success|severity|level|reason|error|summary|name|title|user|instance|uri|url|path|amount|total|price)$|name$/
+/** The telling names that sum a record up without any other record to compare it with, in the order in which they are shown. */
+const headlineNames = {
+  level: /^(?:log )?(?:level(?: ?name)?|severity(?: text)?)$/,
+  message: /^(?:message|msg)$/,
+  status: /\b(?:status(?: code)?|state|result|outcome)$/,
+  type: /\b(?:event(?: name| code)?|action)$|^(?:(?:event|message|detail) )?type$/,
+  reason: /\b(?:reason|error)$/,
+}
+export type Headline = keyof typeof headlineNames
+export const headlines = Object.keys(headlineNames) as Headline[]
+
+export function findHeadline({ steps, role, kind, note }: OutlineField): Headline | undefined {
+  if ((role !== 'payload' && role !== 'summary') || rankKind(kind) > rankKind('text')) return undefined
+  const words = toWords(note ?? findName(steps))
+  // The state of an address is a region.
+  if (words === 'state' && steps.some(step => /address|location|billing|shipping/i.test(String(step)))) return undefined
+  return headlines.find(headline => headlineNames[headline].test(words))
+}
+
 const plumbingName =
   /\b(?:xid|lsn|offset|seq|sequence|cnt|counter|port|ip|address|addr|proto|protocol|version|size|length|hash|agent|useragent)$|\bbytes\b/
 const levelsByName = 2

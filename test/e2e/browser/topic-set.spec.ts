@@ -64,7 +64,7 @@ test('follows an order through all topics', async ({ page, serve }) => {
     }
     await expect(cells(page, '[topic]')).toHaveText([...topics])
     await expect(cells(page, 'wait')).toHaveText(['', '+300 ms', '+900 ms'])
-    await expect(cells(page, 'match')).toHaveText([/ref0.*ORD-100500/, /ref1/, /ref2/])
+    await expect(cells(page, 'value')).toHaveText([/ref0.*ORD-100500/, /ref1/, /ref2/])
     await expect(page.getByText(`The longest wait was 900 ms, from ${payments} to ${shipments}.`)).toBeVisible()
   })
 
@@ -77,7 +77,7 @@ test('follows an order through all topics', async ({ page, serve }) => {
     }
     await producer.send({ topic: orders, messages: [{ ...toEvent(0, 0), key: 'again' }] })
     await find('ORD-100500')
-    await expect(cells(page, 'match')).toHaveCount(4)
+    await expect(cells(page, 'value')).toHaveCount(4)
     await find('ORD-10050')
     await expect(query).toHaveValue('ORD-10050')
   })

@@ -1,10 +1,17 @@
 import { escapeRegExp } from '../../../../src-main/shared/query/query-text.ts'
 import { foldPattern } from '../../../../src-main/shared/text/fold-case.ts'
 
+interface MarkedProps {
+  readonly text: string
+  readonly highlight: RegExp | null
+  /** Whether the beginning matters more than a match that is far in. */
+  readonly keepsStart?: boolean
+}
+
 /** Shows plain text with its matches highlighted. If the first match is far in, the beginning is replaced by an ellipsis. */
-export function Marked({ text, highlight }: { readonly text: string; readonly highlight: RegExp | null }) {
+export function Marked({ text, highlight, keepsStart = false }: MarkedProps) {
   if (highlight === null) return text
-  const from = firstVisibleIndex(text, highlight)
+  const from = keepsStart ? 0 : firstVisibleIndex(text, highlight)
   const parts = markParts(text.slice(from), highlight)
   return [
     ...(from > 0 ? [<span key="cut">…</span>] : []),

@@ -4,8 +4,9 @@ import { damagedOffsets, damagedPosition } from '../../../common/records/damage-
 import { Chip } from '../../../widgets/display/marks.tsx'
 import { texts } from '../texts.ts'
 import { firstVisibleIndex, Marked } from './highlight.tsx'
-import { listValuePreview, type PreviewOptions } from './columns/field-previews.ts'
-import { readRowFields, type RowField } from './columns/row-fields.ts'
+import { findMissingKey, listValuePreview, matches, type PreviewOptions } from './columns/field-previews.ts'
+import { isLogPart, readRowFields, type RowField } from './columns/row-fields.ts'
+import { shortenText } from './columns/text-previews.ts'
 
 const words = texts.grid
 
@@ -35,7 +36,7 @@ export function ValueCell(props: ValueCellProps) {
   )
 }
 
-export const TransactionChip = ({ row: { transaction } }: { readonly row: RecordRow }) =>
+const TransactionChip = ({ row: { transaction } }: { readonly row: RecordRow }) =>
   transaction !== null && (
     <>
       <Chip>{formatTransactionState(transaction)}</Chip>{' '}
@@ -77,18 +78,13 @@ function ValueText({ row, highlight, preview }: ValueCellProps) {
       </span>
     )
   const fields = preview === undefined ? null : listValuePreview(row, preview, highlight)
-  if (fields === null)
-    return (
-      <span data-text={firstVisibleIndex(previewText(row.value), highlight)}>
-        <Marked text={previewText(row.value)} highlight={highlight} />
-      </span>
-    )
+  if (fields === null) return <PlainText row={row} value={row.value} highlight={highlight} preview={preview} />
   return (
     <>
       {fields.slice(0, fieldsShownMax).map((field, index) => (
-        <span key={field.path} data-path={field.path}>
+        <span key={field.path || field.label} data-path={field.path}>
           {index > 0 && ' '}
-          <FieldText field={field} highlight={highlight} />
+          <FieldText field={field} highlight={highlight} isInSet={row.topic !== undefined} />
         </span>
       ))}
       {(readRowFields(row).isPartial || fields.length > fieldsShownMax) && ' …'}
@@ -96,9 +92,50 @@ function ValueText({ row, highlight, preview }: ValueCellProps) {
   )
 }
 
-function FieldText({ field, highlight }: { readonly field: RowField; readonly highlight: RegExp | null }) {
+function PlainText({ row, value, highlight, preview }: ValueCellProps & { readonly value: Preview }) {
+  const text = previewText(value)
+  const key = preview && findMissingKey(row, preview, highlight)
+  const shortText = preview?.sharedParts === undefined ? null : shortenText(row, preview.sharedParts, highlight)
+  const isInSet = row.topic !== undefined
+  const hidesMatch = !isInSet && matches(text, highlight) && !matches(shortText ?? text, highlight)
+  // A match beyond the preview is known only from its excerpt.
+  const excerpt = matches(text, highlight)
+    ? undefined
+    : row.matchedFields?.find(it => it.field === 'value' && matches(it.text, highlight))?.text
+  const shownText = excerpt ?? (shortText === null || hidesMatch ? null : previewText({ ...value, text: shortText }))
+  return (
+    <>
+      {key !== undefined && (
+        <span className="muted">
+          <Marked text={key} highlight={highlight} />{' '}
+        </span>
+      )}
+      {shownText === null ? (
+        <span data-text={firstVisibleIndex(text, highlight)}>
+          <Marked text={text} highlight={highlight} />
+        </span>
+      ) : (
+        <Marked text={shownText} highlight={highlight} keepsStart={isInSet && excerpt === undefined} />
+      )}
+    </>
+  )
+}
+
+const idName = /(?:^|[._-])(?:id|no)$|[a-z]I[dD]$/
+
+interface FieldTextProps {
+  readonly field: RowField
+  readonly highlight: RegExp | null
+  readonly isInSet: boolean
+}
+
+function FieldText({ field, highlight, isInSet }: FieldTextProps) {
   const { role, label, text, note = '' } = field
   if (role === 'operation') return <Chip>{note}</Chip>
+  const isFollowedId = isInSet && role === 'payload' && idName.test(label) && matches(text, highlight)
+  // These are recognized without a label, which would push the next field out of view.
+  if ((isLogPart(field.headline) || isFollowedId) && role !== 'change' && !matches(label, highlight))
+    return <Marked text={text} highlight={highlight} keepsStart={isInSet && !isFollowedId} />
   return (
     <>
       <span className="muted">

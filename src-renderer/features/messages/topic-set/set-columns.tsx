@@ -5,8 +5,8 @@ import { formatDuration } from '../../../../src-main/shared/text/numbers.ts'
 import { partitionColour } from '../../../widgets/display/marks.tsx'
 import { Name } from '../../../widgets/display/name.tsx'
 import { type Column, estimateNameWidth } from '../../../widgets/table/column.ts'
-import { Marked } from '../grid/highlight.tsx'
-import { TransactionChip, ValueCell } from '../grid/value-cell.tsx'
+import type { PreviewOptions } from '../grid/columns/field-previews.ts'
+import { ValueCell } from '../grid/value-cell.tsx'
 import { measureWaits } from './match-waits.ts'
 import styles from './topic-set.module.css'
 import { topicFieldName } from '../../../../src-main/contract/fields/record-field.ts'
@@ -14,8 +14,8 @@ import { topicFieldName } from '../../../../src-main/contract/fields/record-fiel
 /** A context, so that new rows don't change the columns, which would render all cells again. */
 export const WaitsContext = createContext(measureWaits([]))
 
-/** These describe the list and not a record, so they are neither sorted, exported nor saved. */
-export const isDerivedColumn = (id: string): boolean => id === 'wait' || id === 'match'
+/** *Wait* describes the list and not a record, so it is neither sorted, exported nor saved. */
+export const isDerivedColumn = (id: string): boolean => id === 'wait'
 
 export interface SetColumns {
   readonly hasWaits: boolean
@@ -25,11 +25,10 @@ export interface SetColumns {
 interface SetColumnOptions extends SetColumns {
   readonly topics: readonly string[]
   readonly roomPx: number
-  readonly highlight: RegExp | null
 }
 
-const topicShareMax = 0.35
-const valueShareMin = 0.22
+const topicShareMax = 0.28
+const valueShareMin = 0.37
 
 export function addSetColumns(columns: readonly Column<RecordRow>[], options: SetColumnOptions): Column<RecordRow>[] {
   return columns.flatMap(({ note: _mixedFormats, ...column }) => {
@@ -38,7 +37,7 @@ export function addSetColumns(columns: readonly Column<RecordRow>[], options: Se
     if (column.id === 'time') return [column, ...(options.hasWaits ? [waitColumn] : []), buildTopicColumn(options)]
     if (column.id === 'value')
       return [{ ...column, widthPx: Math.max(column.widthPx, Math.round(options.roomPx * valueShareMin)) }]
-    return column.id === 'key' && options.hasMatches ? [column, buildMatchColumn(options)] : [column]
+    return [column]
   })
 }
 
@@ -59,7 +58,7 @@ const waitColumn: Column<RecordRow> = {
   id: 'wait',
   title: 'Wait',
   hint: 'The time since the previous match, by the records’ timestamps. The clocks of their producers may disagree.',
-  widthPx: 110,
+  widthPx: 96,
   align: 'end',
   mono: true,
   value: () => null,
@@ -78,27 +77,21 @@ function WaitCell({ row }: { readonly row: RecordRow }) {
   )
 }
 
-const buildMatchColumn = ({ highlight }: SetColumnOptions): Column<RecordRow> => ({
-  id: 'match',
-  title: 'Matched in',
-  widthPx: 180,
-  grows: true,
-  mono: true,
-  value: row => row.matchedFields?.[0]?.text ?? null,
-  render: row => <MatchCell row={row} highlight={highlight} />,
-})
-
-function MatchCell({ row, highlight }: { readonly row: RecordRow; readonly highlight: RegExp | null }) {
-  const { matchedFields = [] } = row
-  const [first] = matchedFields
-  if (first === undefined) return <ValueCell row={row} highlight={highlight} />
-  return (
-    <span className={styles.match} title={matchedFields.map(({ field, text }) => `${field}: ${text}`).join('\n')}>
-      <span className="muted cut">{matchedFields.map(({ field }) => field).join(', ')}</span>
-      <span className="cut">
-        <TransactionChip row={row} />
-        <Marked text={first.text} highlight={highlight} />
+/** Lets the value column make up for the columns that have been dropped, and names the matched fields in its tooltip. */
+export const adaptValueColumn = (
+  shown: readonly Column<RecordRow>[],
+  preview: PreviewOptions,
+  highlight: RegExp | null,
+): Column<RecordRow>[] =>
+  shown.map(column => {
+    if (column.id !== 'value') return column
+    const render = (row: RecordRow) => (
+      <span title={formatMatchedFields(row)}>
+        <ValueCell row={row} highlight={highlight} preview={preview} />
       </span>
-    </span>
-  )
-}
+    )
+    return { ...column, render }
+  })
+
+const formatMatchedFields = ({ matchedFields = [] }: RecordRow): string | undefined =>
+  matchedFields.length === 0 ? undefined : matchedFields.map(({ field, text }) => `Matched in ${field}: ${text}`).join('\n')

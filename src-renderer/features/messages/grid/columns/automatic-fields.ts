@@ -5,7 +5,16 @@ import { formatJsonCell, rankKind, weighLevel } from '../../../../../src-main/sh
 import { parseTime } from '../../../../../src-main/shared/time/parse-time.ts'
 import { groupedBy } from '../../../../common/grouped-by.ts'
 import { toAutomaticColumnId } from './column-keys.ts'
-import { hasChanges, isAttribute, isHeaderPath, readMembers, readRowFields, repeatsKey, type RowField } from './row-fields.ts'
+import {
+  hasChanges,
+  isAttribute,
+  isHeaderPath,
+  isLogPart,
+  readMembers,
+  readRowFields,
+  repeatsKey,
+  type RowField,
+} from './row-fields.ts'
 
 /** Why a column would add nothing: it is empty, or it repeats the key, the time or another field. */
 export type Redundancy =
@@ -76,20 +85,25 @@ const isMostly = <T>(items: readonly T[], test: (item: T) => boolean): boolean =
 /** Such text needs the width of the value column. */
 export const isProse = ({ text }: RowField): boolean => text.length > columnCharsMax && text.includes(' ')
 
-const ranks = { operation: 0, summary: 1, varying: 2, filler: 2 }
+const ranks = { operation: 0, level: 0, message: 0.5, summary: 1, varying: 2, filler: 2 }
 
 /** What holds for the values of the whole sample. */
 interface SampleShape {
   readonly isFlat: boolean
+  readonly isLog: boolean
   readonly allowsFillers: boolean
 }
 
 function rankCandidate(all: readonly RowField[], distinctCount: number, shape: SampleShape): number | undefined {
-  const [{ role, level, path, steps }] = all as [RowField]
+  const [{ role, level, path, steps, headline }] = all as [RowField]
   if (role === 'operation') return ranks.operation
   const isInList =
     all.some(it => isAttribute(it) || it.kind === 'list') || steps.some(step => typeof step === 'number' && step > 0)
   if (role === 'metadata' || isInList || (isHeaderPath(path) && role !== 'summary')) return undefined
+  if (shape.isLog && headline === 'level') return ranks.level
+  // The message of a nested log record leads the value column, so any further column would come before it.
+  if (shape.isLog && !shape.isFlat) return undefined
+  if (shape.isLog && headline === 'message') return ranks.message
   if (isMostly(all, isProse) && !shape.isFlat) return undefined
   const usualKindRank = all.map(it => rankKind(it.kind)).sort((a, b) => a - b)[Math.floor(all.length / 2)] ?? 0
   if (distinctCount > 1 && usualKindRank === rankKind('text')) return role === 'summary' ? ranks.summary : ranks.varying
@@ -107,6 +121,7 @@ function listCandidates(sample: readonly RecordRow[], origin: RowOrigin): Candid
   )
   const shape = {
     isFlat: sample.every(row => readRowFields(row).value?.every(it => it.steps.length === 1) !== false),
+    isLog: isMostly(sample, row => readRowFields(row).value?.some(it => isLogPart(it.headline)) === true),
     // In Live, a field that has been constant so far would take the column of one that turns out to vary.
     allowsFillers:
       origin === 'stored' && (rowCount === 1 || sample.filter(row => readRowFields(row).hasKnownPayload).length > rowCount / 2),

@@ -12,6 +12,7 @@ import {
 } from './automatic-fields.ts'
 import { rowKey } from '../../reading/row-window.ts'
 import { listPlainFields, readKeyText, readRowFields, type RowField } from './row-fields.ts'
+import { findSharedParts, type SharedParts } from './text-previews.ts'
 
 /**
  * Summarizes all rows that a view has loaded so far, to decide on its columns. Once a column has had useful content, it counts as
@@ -38,6 +39,7 @@ export interface ColumnProfile {
   readonly sample: readonly RecordRow[]
   readonly fields: readonly AutomaticField[]
   readonly constants: Constants
+  readonly sharedParts: SharedParts
   /** Whether the value column shows changes or sentences. */
   readonly needsWideValue: boolean
 }
@@ -56,6 +58,7 @@ export const emptyProfile: ColumnProfile = {
   sample: [],
   fields: [],
   constants: {},
+  sharedParts: {},
   needsWideValue: false,
 }
 
@@ -101,7 +104,7 @@ export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]
   }
 }
 
-type SampleProfile = Pick<ColumnProfile, 'sample' | 'fields' | 'constants' | 'needsWideValue'>
+type SampleProfile = Pick<ColumnProfile, 'sample' | 'fields' | 'constants' | 'sharedParts' | 'needsWideValue'>
 
 function extendSample(
   profile: SampleProfile,
@@ -109,7 +112,7 @@ function extendSample(
   addedRows: readonly RecordRow[],
   origin: RowOrigin,
 ): SampleProfile {
-  const { constants, needsWideValue } = profile
+  const { constants, sharedParts, needsWideValue } = profile
   const keptFields = profile.fields
     .filter(({ path }) => rows.findLast(row => readRowFields(row).byPath.has(path)) !== undefined)
     .map(field => reviseField(field, addedRows))
@@ -121,7 +124,7 @@ function extendSample(
   const isNew = (row: RecordRow) => row.value !== null && row.control === null && !row.damage && !sampledKeys.has(rowKey(row))
   const room = sampleRowsMax - earlier.length
   const additions = room === 0 ? [] : takeEvenly((isOutdated ? rows : addedRows).filter(isNew), room)
-  if (additions.length === 0) return { sample: earlier, fields: keptFields, constants, needsWideValue }
+  if (additions.length === 0) return { sample: earlier, fields: keptFields, constants, sharedParts, needsWideValue }
   const sample = [...earlier, ...additions]
   // One record cannot show what varies, so a choice that rests on it gives way to the second.
   const wasGuess = earlier.filter(row => readRowFields(row).value !== null).length === 1
@@ -133,6 +136,7 @@ function extendSample(
     sample,
     fields,
     constants: findConstants(sample),
+    sharedParts: findSharedParts(sample),
     needsWideValue: needsWideValue || sample.some(row => readRowFields(row).value?.some(needsWidth)),
   }
 }

@@ -1,8 +1,10 @@
 // Decides what the value and header columns show of a row: the fields that have no column, those that tell it apart first.
 import type { RecordRow } from '../../../../../src-main/contract/views/records.ts'
-import { rankKind } from '../../../../../src-main/shared/fields/value-outline.ts'
+import { headlines, rankKind } from '../../../../../src-main/shared/fields/value-outline.ts'
 import { type Constants, toConstantKey } from './automatic-fields.ts'
-import { isInside, readRowFields, repeatsKey, type RowField } from './row-fields.ts'
+import { typeColumnId } from './column-keys.ts'
+import { isInside, isLogPart, readKeyText, readRowFields, repeatsKey, type RowField } from './row-fields.ts'
+import type { SharedParts } from './text-previews.ts'
 
 export interface PreviewOptions {
   /** The paths of the fields that have visible columns. */
@@ -10,13 +12,29 @@ export interface PreviewOptions {
   /** The paths of the fields that are empty or repeat a column in all rows. */
   readonly redundantFields: readonly string[]
   readonly constants: Constants
+  readonly sharedParts?: SharedParts
+  /** Whether the key's column has been dropped for lack of room. */
+  readonly isKeyDropped?: boolean
 }
 
-const matches = (text: string | undefined, highlight: RegExp | null): boolean =>
+export const matches = (text: string | undefined, highlight: RegExp | null): boolean =>
   highlight !== null && (text ?? '').search(highlight) >= 0
 
 const isMatch = ({ label, text }: RowField, highlight: RegExp | null): boolean =>
   matches(label, highlight) || matches(text, highlight)
+
+/** A deeper status or type usually describes a part of the record, such as a payment method. */
+const headlineLevelMax = 2
+
+/** In one topic, the fields that vary have columns. Among several topics, a few rows of each cannot show what varies, so names decide. */
+const isHeadline = (row: RecordRow, { headline, level }: RowField): boolean =>
+  isLogPart(headline) || (row.topic !== undefined && headline !== undefined && level <= headlineLevelMax)
+
+/** Between 0 and 1: a log's level and message, and then the outer headlines before the nested ones. */
+function rankHeadline({ headline, level }: RowField): number {
+  const index = headlines.findIndex(it => it === headline)
+  return (index + (isLogPart(headline) ? 0 : level * headlines.length)) / (headlines.length * (headlineLevelMax + 1))
+}
 
 /** The search's matches come first. A constant ranks between the times and the opaque ids. */
 function sortFields(row: RecordRow, fields: readonly RowField[], constants: Constants, highlight: RegExp | null): RowField[] {
@@ -24,6 +42,7 @@ function sortFields(row: RecordRow, fields: readonly RowField[], constants: Cons
     if (field.role === 'operation') return -3
     if (isMatch(field, highlight)) return -2
     if (field.role === 'change') return -1
+    if (isHeadline(row, field)) return rankHeadline(field)
     if (field.role === 'metadata' || repeatsKey(row, field.text)) return rankKind('empty')
     const isConstant = constants[toConstantKey(row, field)] === field.text
     return Math.max(rankKind(field.kind), isConstant ? rankKind('time') + 0.5 : 0)
@@ -45,7 +64,7 @@ export function listValuePreview(row: RecordRow, options: PreviewOptions, highli
   if (matches(row.value?.text, highlight) && !matches(row.key?.text, highlight) && !hasMatchingField) return null
   const isShownElsewhere = (field: RowField) =>
     options.inColumns.some(path => isInside(field.path, path)) ||
-    (field.steps.length === 1 && field.text === row.key?.text) ||
+    (field.steps.length === 1 && field.text === row.key?.text && options.isKeyDropped !== true) ||
     (options.redundantFields.includes(field.path) && !isMatch(field, highlight))
   const remaining = value.filter(field => field.role === 'change' || !isShownElsewhere(field))
   // A record that consists of its key would otherwise look empty.
@@ -57,10 +76,71 @@ export function listValuePreview(row: RecordRow, options: PreviewOptions, highli
     seen.add(field.text)
     return !isNew && !isMatch(field, highlight)
   }
-  const sorted = sortFields(row, remaining, options.constants, highlight)
+  const isInSet = row.topic !== undefined
+  const listed = isInSet ? [...remaining, ...listOuterType(row, value, options)] : remaining
+  const sorted = sortFields(row, listed, options.constants, isInSet ? null : highlight)
   const repeats = sorted.filter(isRepeat)
-  return [...sorted.filter(field => !repeats.includes(field)), ...repeats]
+  const ranked = [...sorted.filter(field => !repeats.includes(field)), ...repeats]
+  return isInSet ? insertIdentity(row, ranked, findIdentity(row, ranked, options, highlight)) : ranked
 }
+
+/** A part of the record that is not among the value's fields, and so has no path. */
+const createExtraField = (label: string, text: string): RowField => ({
+  path: '',
+  label,
+  text,
+  steps: [],
+  role: 'payload',
+  kind: 'text',
+  level: 0,
+})
+
+/** Returns the event type that a header or the schema names. In the list of one topic, it has a column. */
+function listOuterType(row: RecordRow, value: readonly RowField[], { inColumns }: PreviewOptions): RowField[] {
+  if (value.some(field => field.headline === 'type' && field.level === 0)) return []
+  const header = readRowFields(row).headers.find(field => field.role === 'summary' && !field.label.endsWith('subject'))
+  if (header !== undefined) return inColumns.includes(header.path) ? [] : [{ ...header, headline: 'type' }]
+  // Most topics have only one schema, whose name then says less than any headline.
+  const isSummedUp = value.some(field => field.role === 'operation' || isHeadline(row, field))
+  const name = isSummedUp || inColumns.includes(typeColumnId) ? undefined : row.schema?.type?.split('.').at(-1)
+  return name === undefined ? [] : [{ ...createExtraField('type', name), headline: 'type' }]
+}
+
+/** Returns what says why a row of several topics is listed, or which one it is: its match, or else a key that has lost its column. */
+function findIdentity(
+  row: RecordRow,
+  fields: readonly RowField[],
+  { isKeyDropped = false, inColumns }: PreviewOptions,
+  highlight: RegExp | null,
+): RowField | undefined {
+  const [matched] = row.matchedFields ?? []
+  const field = fields.find(it => isMatch(it, highlight)) ?? fields.find(it => it.path === matched?.field)
+  if (field !== undefined) return field
+  const key = readKeyText(row)
+  if (matched !== undefined && matched.text !== key && !inColumns.includes(matched.field))
+    return createExtraField(matched.field, matched.text)
+  if (!isKeyDropped || key === undefined) return undefined
+  return fields.find(it => repeatsKey(row, it.text)) ?? createExtraField('key', key)
+}
+
+/** The matches of a followed id are all alike, so what happened comes first: one field, after an operation or a log's level. */
+function insertIdentity(row: RecordRow, ranked: RowField[], identity: RowField | undefined): RowField[] {
+  if (identity === undefined) return ranked
+  const leadIndex = ranked.findIndex(
+    field =>
+      field.role !== 'operation' &&
+      field.headline !== 'level' &&
+      (field !== identity || isHeadline(row, field) || field.role === 'change'),
+  )
+  const lead = ranked.slice(0, leadIndex + 1)
+  if (lead.at(-1) === identity) return ranked
+  const isOther = (field: RowField) => field !== identity
+  return [...lead.filter(isOther), identity, ...ranked.slice(leadIndex + 1).filter(isOther)]
+}
+
+/** Returns the key for a cell that shows plain text, if nothing else identifies the row. */
+export const findMissingKey = (row: RecordRow, options: PreviewOptions, highlight: RegExp | null): string | undefined =>
+  options.isKeyDropped === true && !matches(row.value?.text, highlight) ? readKeyText(row) : undefined
 
 /** A shorter prefix, such as `ce_`, is not worth an ellipsis. */
 const omittedCharsMin = 8

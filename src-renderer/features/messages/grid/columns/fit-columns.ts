@@ -130,6 +130,8 @@ export function fitColumns(content: TableContent, { layout, roomPx, isShortTime,
   const redundantFields = automaticFields.filter(isRedundant).map(({ path }) => path)
   const isValueEmpty =
     inColumns.length > 0 &&
+    // A narrow list of several topics may drop the columns of fields.
+    profile.topics.length === 0 &&
     !mustKeepColumn('value', content, layout) &&
     profile.plainPaths?.every(path => inColumns.some(it => isInside(path, it)) || redundantFields.includes(path)) === true
 
@@ -155,12 +157,12 @@ export function fitColumns(content: TableContent, { layout, roomPx, isShortTime,
     shortTitles: Object.fromEntries(addedColumns.flatMap(it => (it.shortTitle === it.title ? [] : [[it.id, it.shortTitle]]))),
     automaticPaths: pickedFields.map(({ path }) => path),
     candidateIds: candidates.map(({ id }) => id),
-    preview: { inColumns, redundantFields, constants: profile.constants },
+    preview: { inColumns, redundantFields, constants: profile.constants, sharedParts: profile.sharedParts },
     numericFields: addedPaths.filter((_, index) => isNumericField(profile.rows, index)),
   }
 }
 
-function normalizePath(path: string): string {
+export function normalizePath(path: string): string {
   const steps = isHeaderPath(path) ? 0 : tryParsePath(path)
   return typeof steps === 'number' ? path : formatPath(steps)
 }

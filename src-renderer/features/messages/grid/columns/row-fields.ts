@@ -9,7 +9,9 @@ import {
 } from '../../../../../src-main/shared/fields/event-envelopes.ts'
 import {
   classifyText,
+  findHeadline,
   formatJsonCell,
+  type Headline,
   type OutlineField,
   outlineValue,
   unpackOutline,
@@ -22,6 +24,8 @@ export interface RowField extends OutlineField {
   readonly path: string
   /** The end of the path that is enough to recognize the field, such as `customer.name`. */
   readonly label: string
+  /** Set if the field sums the record up. Only a log record, which has both, has a `level` and a `message`. */
+  readonly headline?: Headline | undefined
 }
 
 export interface RowFields {
@@ -84,7 +88,8 @@ function labelFields({ fields, payloadDepth }: ValueOutline): RowField[] {
     return steps.slice(inPayload ? payloadDepth : 0).filter(step => typeof step === 'string')
   }
   const namePaths = [...new Set(fields.filter(it => it.role !== 'metadata').map(it => `.${listNames(it).join('.')}`))]
-  return fields.map(field => {
+  const rowHeadlines = listHeadlines(fields)
+  return fields.map((field, index) => {
     const names = listNames(field)
     const isAmbiguous = (count: number) => {
       const ending = `.${names.slice(-count).join('.')}`
@@ -95,10 +100,25 @@ function labelFields({ fields, payloadDepth }: ValueOutline): RowField[] {
     return {
       ...field,
       path: formatPath(field.steps),
+      headline: rowHeadlines[index],
       label: isAttribute(field)
         ? `${field.role === 'metadata' ? `${names[0]}.` : ''}${field.note}`
         : names.slice(-count).join('.'),
     }
+  })
+}
+
+export const isLogPart = (headline: Headline | undefined): boolean => headline === 'level' || headline === 'message'
+
+/** Of several fields with the same headline, the outermost has it. */
+function listHeadlines(fields: readonly OutlineField[]): (Headline | undefined)[] {
+  const found = fields.map(findHeadline)
+  const isLog = found.includes('level') && found.includes('message')
+  const isOutermost = ({ level }: OutlineField, index: number) =>
+    fields.every((other, at) => found[at] !== found[index] || other.level > level || (other.level === level && at >= index))
+  return fields.map((field, index) => {
+    const headline = found[index]
+    return headline !== undefined && (isLog || !isLogPart(headline)) && isOutermost(field, index) ? headline : undefined
   })
 }
 

@@ -22,13 +22,13 @@ import { type ColumnProfile, emptyProfile, extendProfile } from './column-profil
 import { batchColumns, messageColumns } from './columns.tsx'
 import { chooseStableColumns } from './exported-columns.ts'
 import type { Redundancy } from './automatic-fields.ts'
-import { fitColumns } from './fit-columns.ts'
+import { fitColumns, normalizePath } from './fit-columns.ts'
 import { ListWidth } from '../list-frame.ts'
 import { texts } from '../../texts.ts'
 import type { RowFormats } from '../row-formats.ts'
 import { isAllToday } from '../shown-rows.ts'
 import { useNamedColumns } from './use-named-columns.ts'
-import { addSetColumns, type SetColumns } from '../../topic-set/set-columns.tsx'
+import { adaptValueColumn, addSetColumns, type SetColumns } from '../../topic-set/set-columns.tsx'
 
 const defaultLayout: ColumnLayout = { widths: {}, hidden: batchColumns }
 const scrollbarPx = 12
@@ -88,7 +88,7 @@ export interface MessageColumns {
 export function useMessageColumns(input: ColumnsInput): MessageColumns {
   const rowFields = useSameContent(appendColumnPaths(input.fields, input.temporaryFields ?? []))
   const table = useFittedTable(input, rowFields)
-  const choice = useColumnChoice(input, table)
+  const choice = useColumnChoice(input, table, rowFields)
   const { automaticPaths: automaticFields } = table.fitted
   const shownFields = input.fields.length > 0 ? input.fields : automaticFields
   const { allColumns } = table
@@ -149,11 +149,11 @@ function useFittedTable(input: ColumnsInput, rowFields: readonly string[]): Fitt
       storedCount,
       highlight,
     })
-    // The column of the match shows what matters most of the value and the query's fields.
-    const repeatedIds = setColumns?.hasMatches ? [...rowFields.slice(storedCount).map(toTemporaryColumnId), 'value'] : []
-    const droppableIds = setColumns === null ? droppableColumns : [...droppableColumns, ...repeatedIds, 'key']
+    // Among several topics, the value column stands in for the query's fields and the key.
+    const repeatedIds = setColumns?.hasMatches ? rowFields.slice(storedCount).map(toTemporaryColumnId) : []
+    const droppableIds = setColumns === null ? droppableColumns : [...droppableColumns, ...repeatedIds, 'key', 'wait']
     // A query term such as `urn:order:7` looks like a condition on a field. If it turns out to be plain text, it gets no column.
-    return reorder(setColumns === null ? columns : addSetColumns(columns, { ...setColumns, highlight }), viewOrder)
+    return reorder(setColumns === null ? columns : addSetColumns(columns, setColumns), viewOrder)
       .filter(({ id }) => !fitted.plainTextIds.includes(id))
       .map(column => markDroppable(column, droppableIds, requiredIds))
   }, [fitted, timeZone, isShortTime, order, formats, rowFields, storedCount, highlight, requiredIds, viewOrder, setColumns])
@@ -167,7 +167,11 @@ function reorder(columns: readonly Column<RecordRow>[], ids: readonly string[]):
 }
 
 /** Leaves out the columns that add nothing, and applies the user's widths and choices to the rest. */
-function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: FittedTable): MessageColumnChoice {
+function useColumnChoice(
+  input: ColumnsInput,
+  { fitted, allColumns, roomPx }: FittedTable,
+  rowFields: readonly string[],
+): MessageColumnChoice {
   const redundantIds = useMemo(() => [...Object.keys(fitted.redundant), ...(fitted.isValueEmpty ? ['value'] : [])], [fitted])
   const informativeColumns = useMemo(() => {
     // The size column is only shown if it leaves enough room for the value.
@@ -180,7 +184,17 @@ function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: Fi
       })
   }, [allColumns, fitted, redundantIds])
   const storageKey = layoutKey(toListName(input.context))
-  const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
+  const { shown: fitting, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
+  const { highlight } = input
+  const isSet = input.setColumns !== null
+  const shown = useMemo(() => {
+    if (!isSet) return fitting
+    const isDropped = (id: string) =>
+      informativeColumns.some(it => it.id === id) && !layout.hidden.includes(id) && !fitting.some(it => it.id === id)
+    const droppedPaths = rowFields.filter(path => isDropped(toTemporaryColumnId(path))).map(normalizePath)
+    const inColumns = fitted.preview.inColumns.filter(path => !droppedPaths.includes(path))
+    return adaptValueColumn(fitting, { ...fitted.preview, inColumns, isKeyDropped: isDropped('key') }, highlight)
+  }, [isSet, fitting, informativeColumns, layout, rowFields, fitted, highlight])
   // A ref to the newest function, so that the result below doesn't change with every render.
   const showColumn = useLatestValue((id: string, isShown: boolean) => {
     const automaticField = fitted.automaticFields.find(field => field.id === id)
