@@ -58,7 +58,7 @@ const waitColumn: Column<RecordRow> = {
   id: 'wait',
   title: 'Wait',
   hint: 'The time since the previous match, by the records’ timestamps. The clocks of their producers may disagree.',
-  widthPx: 96,
+  widthPx: 102,
   align: 'end',
   mono: true,
   value: () => null,
