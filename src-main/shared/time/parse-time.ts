@@ -168,11 +168,12 @@ function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | und
   if (nowMs === null) return undefined
   if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
   const duration = findRelativeDuration(text)
-  // In Grafana and Kibana, `M` is a month.
-  if (duration !== undefined && /^[\d. ]+M$/.test(duration))
+  const isCapitalM = duration !== undefined && /^[\d. ]+M$/.test(duration)
+  // `now-1M` is how Grafana and Kibana write a month.
+  if (isCapitalM && /^now/i.test(text))
     return { problem: 'M could mean months or minutes: write days or minutes, such as -30d or -1m', isUnclear: true }
   const beforeMs = duration === undefined ? undefined : parseDurationMs(duration, 'decimal').value
-  return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: null }
+  return beforeMs === undefined ? undefined : { timestampMs: nowMs - beforeMs, note: isCapitalM ? 'reading M as minutes' : null }
 }
 
 /** Returns `15m` for `-15m` and `now-15m`, and `1 hour` for `an hour ago`. */

@@ -83,6 +83,6 @@ export function classifyHyphen(timeOfDay: RegExpExecArray): 'range' | 'offset' |
   if (!westernOffset.test(end)) return 'range'
   if (second !== undefined) return undefined
   const isAscending = end > `${hour.padStart(2, '0')}:${minute}`
-  if (hasDate) return isAscending ? 'ambiguous' : 'offset'
-  return isAscending ? 'range' : 'ambiguous'
+  if (!isAscending) return 'offset'
+  return hasDate ? 'ambiguous' : 'range'
 }

@@ -163,3 +163,10 @@ it('reads a time that Intl has formatted as that instant, or rejects it', () => 
   fc.assert(property, { seed: 127, numRuns: 1_500 })
   expect(accepted).toBeGreaterThan(50)
 })
+
+it.each([
+  ['-15M', '2026-11-03T21:45Z', 'reading M as minutes'],
+  ['14:00-05:00', '2026-11-03T19:00Z', 'reading -05:00 as a UTC offset'],
+])('keeps the meaning that %s has in scripts, and says which that is', (text, time, note) => {
+  expect(parseFrom(text, evening)).toEqual({ timestampMs: Date.parse(time), note })
+})
