@@ -19,7 +19,7 @@ import type { CallContext, Handlers } from '../base/calls/handlers.ts'
 import { findWriteTarget } from '../base/calls/writes.ts'
 import { type CallName, contract, type ParsedOf, type StreamName } from '../contract/contract.ts'
 import { cachedRegistries } from '../connections/registry/cached-registries.ts'
-import { ScanCache } from '../records/reading/cache/scan-cache.ts'
+import { type CacheOwner, ScanCache } from '../records/reading/cache/scan-cache.ts'
 import { createWorkerShares } from '../records/scan-workers/worker-limit.ts'
 import { scanWorkersKey } from '../contract/limits.ts'
 import { createCrashingValues } from './workers/decode-guard.ts'
@@ -71,8 +71,8 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     sharedWorker,
     dedicatedWorkers: createDedicatedWorkers({ ...workerOptions, shares }),
     scanCache,
-    /** Returns the options for a scan. `leaseCache` gives it access to the batches that are cached for the calling window and topic. */
-    scanOptions: ({ connection, topic }: ParsedOf<'records.cacheScans'>, { signal, caller }: CallContext) => ({
+    /** Returns the options for a scan. `leaseCache` gives it access to the batches that are cached for the calling window and page. */
+    scanOptions: ({ connection, topic }: Omit<CacheOwner, 'callerId'>, { signal, caller }: CallContext) => ({
       signal,
       leaseCache: () => scanCache.lease({ callerId: caller.id, connection, topic }),
     }),

@@ -24,6 +24,7 @@ import { createResumableScan, createDoneItem } from '../../records/search/resuma
 import { createResumableSetTail } from '../../shared/resumable-tail.ts'
 import { tailOneTopic } from '../../records/topic-set/tail-one-topic.ts'
 import { computeHistogram, createHistogramCache } from '../../records/search/histogram.ts'
+import type { CacheOwner } from '../../records/reading/cache/scan-cache.ts'
 import { countNewRecords } from '../../records/search/new-records.ts'
 import { checkExpression } from '../../records/search/filters/javascript-filter.ts'
 import type { Workbench } from '../workbench.ts'
@@ -67,22 +68,25 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
       ),
     'records.countNew': (request, { signal }) =>
       countNewRecords(request, { client: monitors.of(request.connection).polling, signal }),
-    'topicSet.scan': (request, { signal }) =>
-      streamWithinLimit(acquireJobSlot, () => streamScan(workers, 'topicSet.scan', withUsefulPlan(request), { signal })),
+    'topicSet.scan': (request, context) =>
+      streamWithinLimit(acquireJobSlot, () =>
+        streamScan(workers, 'topicSet.scan', withUsefulPlan(request), scanOptions(request, context)),
+      ),
     'topicSet.histogram': (request, { signal }) =>
       computeSetHistogram(request, { client: monitors.of(request.connection).histogramClient, signal }, histograms),
     'topicSet.countNew': (request, { signal }) =>
       countNewInTopicSet(request, { client: monitors.of(request.connection).polling, signal }),
 
     'records.cacheScans': (request, context) => holdScanCache(workbench, request, context),
+    'topicSet.cacheScans': (request, context) => holdScanCache(workbench, request, context),
     // Each item has all the statistics so far, so after a crash the next worker can simply start over with the same request.
     'records.stats': (request, context) =>
       streamWithinLimit(acquireJobSlot, () =>
         workers.stream('records.stats', () => request, { ...scanOptions(request, context), ...oneItemAtATime }),
       ),
-    'topicSet.stats': (request, { signal }) =>
+    'topicSet.stats': (request, context) =>
       streamWithinLimit(acquireJobSlot, () =>
-        workers.stream('topicSet.stats', () => withUsefulPlan(request), { signal, ...oneItemAtATime }),
+        workers.stream('topicSet.stats', () => withUsefulPlan(request), { ...scanOptions(request, context), ...oneItemAtATime }),
       ),
     'topicSet.export': createExportHandler('topicSet.export', workbench, acquireJobSlot),
     'records.compare': (request, { signal }) =>
@@ -177,12 +181,12 @@ const isRemote = (workbench: Workbench, connection: string): boolean =>
   workbench.connections.get(connection).kind !== 'directory' && workbench.hostOf(connection) === undefined
 
 /**
- * Caches what scans fetch from a topic for as long as this stream is open. Only remote clusters are cached: a local cluster or a log
+ * Caches what scans fetch from a topic, or from topic sets, for as long as this stream is open. Only remote clusters are cached: a local cluster or a log
  * directory is as fast to read again.
  */
 async function* holdScanCache(
   workbench: Workbench,
-  { connection, topic }: ParsedOf<'records.cacheScans'>,
+  { connection, topic }: Omit<CacheOwner, 'callerId'>,
   { signal, caller }: CallContext,
 ): AsyncGenerator<null, void> {
   const release = isRemote(workbench, connection)

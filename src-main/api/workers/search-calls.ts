@@ -49,7 +49,7 @@ function runComparison(context: WorkerContext, request: ParsedOf<'records.compar
 }
 
 function runTopicSetStats(context: WorkerContext, request: ParsedOf<'topicSet.stats'>, signal: AbortSignal) {
-  return context.sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+  return runScan(context, request, ({ client, schemas }) => {
     const createDecoding = createSetDecodings(context, request.decoders, schemas)
     const source = { client, request, threads: context.threads, createDecoding }
     return streamEmitted<FieldStats>(
@@ -87,7 +87,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
         )
       }),
     'topicSet.scan': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+      runScan(context, request, ({ client, schemas }) => {
         const source = { client, request, threads, createDecoding: createSetDecodings(context, request.decoders, schemas) }
         return streamEmitted(
           signal,

@@ -113,15 +113,15 @@ export function chooseBackgroundClient(sources: Sources, connection: string, cli
 /** The client id for long jobs. */
 export const scanClientId = 'brokerbench-scan'
 
-/** Runs a scan of one topic with its own client, which reads through the scan cache if there is one. */
+/** Runs a scan with its own client, which reads through the scan cache if there is one. A topic set adds its topics once it has listed them. */
 export function runScan<Item>(
   { sources, cache }: WorkerContext,
-  { connection, topic }: { readonly connection: string; readonly topic: string },
+  { connection, topic }: { readonly connection: string; readonly topic?: string },
   work: (source: OpenSource) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
   const scanCache = cache()
   return sources.run(connection, scanClientId, source => {
-    if (scanCache !== undefined) attachScanCache(source.client, topic, scanCache)
+    if (scanCache !== undefined) attachScanCache(source.client, topic === undefined ? [] : [topic], scanCache)
     return work(source)
   })
 }

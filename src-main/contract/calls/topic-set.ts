@@ -111,6 +111,8 @@ export const topicSetCalls = {
   'topicSet.tail': stream<SetTailItem>()(tailTopicSet, { writes: false, internal: true }),
   /** Without a filter, every record is a hit, so that resuming the scan loads the next page. */
   'topicSet.scan': stream<ScanItem>()(scanTopicSet, { writes: false, internal: true, transports: ['ui', 'mcp'] }),
+  /** Like `records.cacheScans`, for the caller's scans and statistics of any topic set of the connection. */
+  'topicSet.cacheScans': stream<null>()(onConnection, { writes: false, internal: true }),
   /** It can take thousands of offset lookups, so poll it rarely. */
   'topicSet.histogram': call<Histogram>()(setHistogram, { writes: false, internal: true }),
   'topicSet.stats': stream<FieldStats>()(statsOfSet, { writes: false, internal: true, transports: ['ui', 'cli'] }),

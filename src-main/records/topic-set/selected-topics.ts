@@ -10,6 +10,7 @@ import { inTopic, type TopicSet } from '../../contract/topic-set.ts'
 import type { LogEnds, OffsetRange } from '../../contract/views/search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { createGap } from '../../shared/gaps.ts'
+import { shareScanCache } from '../reading/cache/cached-ranges.ts'
 import { toReadGap } from '../reading/partition-gaps.ts'
 import {
   createSearch,
@@ -52,6 +53,7 @@ export async function selectTopics(
   const names = ranges === null ? await listTopicsInSet(source.client, set, signal) : [...rangesByTopic.keys()].sort()
   const queue = new ChunkQueue()
   const client = withBatchedRequests(source.client, { signal: forkSignal(signal), waitForRoom: () => queue.waitForRoom() })
+  shareScanCache(source.client, client, names)
   const sampleShare = Math.min(1, fullySampledTopicsMax / names.length)
   return await mapConcurrently(names, topicsAtOnceMax, topic => {
     const selection = { ...common, topic, partitions: null, ranges: rangesByTopic.get(topic) ?? null, after: findEnds(topic) }

@@ -9,22 +9,32 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { FetchedChunk, RangeReading, ReadRange } from '../../../../broker-core/client/reading/read-ranges.ts'
 import { toCacheableSpan, toFetchedChunk } from './cached-chunks.ts'
 import type { CacheResult } from './scan-cache.ts'
-import { type RemoteCache, VerifiedLogs } from './verified-logs.ts'
+import { findCacheableTopics, type RemoteCache, VerifiedLogs } from './verified-logs.ts'
 
 /** Reads ranges from the brokers, without the cache. */
 type FetchRanges = (reading: RangeReading) => Promise<void>
 
-const readersByClient = new WeakMap<KafkaClient, CachedRanges>()
+const attachments = new WeakMap<
+  KafkaClient,
+  { readonly cache: RemoteCache; readonly readers: ReadonlyMap<string, CachedRanges> }
+>()
 
-/** Lets every `TopicReader` of this client and topic read through the cache. The client must belong to a single scan. */
-export function attachScanCache(client: KafkaClient, topic: string, cache: RemoteCache): void {
-  readersByClient.set(client, new CachedRanges(client, topic, cache))
+/** Lets every `TopicReader` of this client and these topics read through the cache. The client must belong to a single scan. */
+export function attachScanCache(client: KafkaClient, topics: readonly string[], cache: RemoteCache): void {
+  // This request starts now, so that it runs while the scan is still fetching its start and end offsets.
+  const cacheable = findCacheableTopics(client, topics, cache)
+  const createReader = (topic: string) => new CachedRanges(cache, new VerifiedLogs(client, topic, cache, cacheable))
+  attachments.set(client, { cache, readers: new Map(topics.map(topic => [topic, createReader(topic)])) })
 }
 
-export function findCachedRanges(client: KafkaClient, topic: string): CachedRanges | undefined {
-  const reader = readersByClient.get(client)
-  return reader?.topic === topic ? reader : undefined
+/** Attaches the cache of `client`, if it has one, to a wrapper of that client. */
+export function shareScanCache(client: KafkaClient, wrapper: KafkaClient, topics: readonly string[]): void {
+  const cache = attachments.get(client)?.cache
+  if (cache !== undefined) attachScanCache(wrapper, topics, cache)
 }
+
+export const findCachedRanges = (client: KafkaClient, topic: string): CachedRanges | undefined =>
+  attachments.get(client)?.readers.get(topic)
 
 /** What the steps of one `CachedRanges.read` call share. */
 interface CachedReading {
@@ -49,14 +59,12 @@ const uncachedLogId = -1
 
 /** Reads ranges from the cache, and fetches and stores the parts that it lacks. */
 class CachedRanges {
-  readonly topic: string
   readonly #cache: RemoteCache
   readonly #logs: VerifiedLogs
 
-  constructor(client: KafkaClient, topic: string, cache: RemoteCache) {
-    this.topic = topic
+  constructor(cache: RemoteCache, logs: VerifiedLogs) {
     this.#cache = cache
-    this.#logs = new VerifiedLogs(client, topic, cache)
+    this.#logs = logs
   }
 
   /**

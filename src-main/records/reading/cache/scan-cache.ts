@@ -1,5 +1,5 @@
 // Caches the record batches that searches have fetched, so that the next search of the same topic need not fetch them again.
-// A topic is cached only while its page is open in the UI. Each partition is cached as a log of spans: runs of adjacent batches.
+// A topic is cached only while its page, or that of a topic set, is open. A partition is a log of spans: runs of adjacent batches.
 // Example: the spans 0–500 and 800–900 are cached → a read from 0 returns the first, and a read from 500 returns `missingTo: 800`.
 // A "scan" is one search or statistics run.
 import type { TransactionOutcome } from '../../../../broker-core/client/reading/fetched-batch.ts'
@@ -47,12 +47,13 @@ export interface CacheResult {
 /** What one scan may do with the cache of its page. A worker process calls these methods. */
 export interface CacheAccess {
   /** Discards whatever was cached for other versions of these partitions. */
-  open(versions: readonly LogVersion[]): OpenedLog[]
+  open(topic: string, versions: readonly LogVersion[]): OpenedLog[]
   /** Drops the offsets before the start of the log. */
   trim(id: number, startOffset: number): void
   discard(id: number): void
-  /** Frees the topic's batches, and caches none until its page is opened again. */
-  disable(): void
+  /** Frees the batches of these topics, and caches none of theirs until the page is opened again. */
+  disable(topics: readonly string[]): void
+  listDisabled(): string[]
   read(requests: readonly CacheRead[]): CacheResult[]
   write(id: number, span: CachedBatchSpan): void
 }
@@ -63,19 +64,21 @@ export interface CacheLease {
   release(): void
 }
 
-/** Each window of the UI (`callerId`) has its own cache for each topic. */
+/** Each window of the UI (`callerId`) has its own cache for each topic, and one that the topic sets of a connection share. */
 export interface CacheOwner {
   readonly callerId: string
   readonly connection: string
-  readonly topic: string
+  /** Absent for topic sets. */
+  readonly topic?: string | undefined
 }
 
-interface CachedTopic {
+interface CachedPage {
   readonly connection: string
-  readonly byPartition: Map<number, CachedLog>
+  /** The latest log of each partition. It has been discarded unless it is also in `byId`. */
+  readonly byTopic: Map<string, Map<number, CachedLog>>
   readonly byId: Map<number, CachedLog>
-  openPageCount: number
-  isEnabled: boolean
+  readonly disabledTopics: Set<string>
+  holdCount: number
 }
 
 const cacheBytesMax = 268_435_456
@@ -90,7 +93,7 @@ const readBytesMax = 4_194_304
 export class ScanCache {
   /** Limits the memory of all topics together, and decides what is evicted. */
   readonly #budget: ScanCacheBudget
-  readonly #topics = new Map<string, CachedTopic>()
+  readonly #pages = new Map<string, CachedPage>()
   #lastId = 0
 
   constructor(bytesMax = cacheBytesMax) {
@@ -101,66 +104,63 @@ export class ScanCache {
     return this.#budget.usedBytes
   }
 
-  /** Call this when a topic's page is opened. Its scans are cached until the returned function is called. */
+  /** Call this when a page is opened. Its scans are cached until the returned function is called. */
   hold(owner: CacheOwner): () => void {
     const key = toKey(owner)
-    const { connection } = owner
-    const topic = this.#topics.get(key) ?? {
-      connection,
-      byPartition: new Map(),
+    const page: CachedPage = this.#pages.get(key) ?? {
+      connection: owner.connection,
+      byTopic: new Map(),
       byId: new Map(),
-      openPageCount: 0,
-      isEnabled: true,
+      disabledTopics: new Set(),
+      holdCount: 0,
     }
-    this.#topics.set(key, topic)
-    topic.openPageCount += 1
+    this.#pages.set(key, page)
+    page.holdCount += 1
     return () => {
-      topic.openPageCount -= 1
-      if (topic.openPageCount > 0) return
-      this.#topics.delete(key)
-      disableTopic(topic)
+      page.holdCount -= 1
+      if (page.holdCount > 0) return
+      this.#pages.delete(key)
+      clearPage(page)
     }
   }
 
   /** Call this when the settings or the cluster of a connection have changed. */
   clear(connection: string): void {
-    for (const topic of this.#topics.values()) {
-      if (topic.connection !== connection) continue
-      // Disabling frees the batches. The topic may then be cached again.
-      disableTopic(topic)
-      topic.isEnabled = true
-    }
+    for (const page of this.#pages.values()) if (page.connection === connection) clearPage(page)
   }
 
-  /** Returns undefined unless the topic's page is open and the topic can be cached. */
+  /** Returns undefined if the page is not open, or if its only topic cannot be cached. */
   lease(owner: CacheOwner): CacheLease | undefined {
-    const topic = this.#topics.get(toKey(owner))
-    if (topic?.isEnabled !== true) return undefined
+    const page = this.#pages.get(toKey(owner))
+    if (page === undefined || (owner.topic !== undefined && page.disabledTopics.has(owner.topic))) return undefined
     const scan = this.#budget.startScan()
     return {
       access: {
-        open: versions => versions.map(version => this.#open(topic, version)),
-        trim: (id, startOffset) => topic.byId.get(id)?.trim(startOffset),
-        discard: id => discardLog(topic, topic.byId.get(id)),
-        disable: () => disableTopic(topic),
-        read: requests => readLogs(topic, requests),
-        write: (id, span) => topic.byId.get(id)?.write(span, scan),
+        open: (topic, versions) => versions.map(version => this.#open(page, topic, version)),
+        trim: (id, startOffset) => page.byId.get(id)?.trim(startOffset),
+        discard: id => discardLog(page, id),
+        disable: topics => disableTopics(page, topics),
+        listDisabled: () => [...page.disabledTopics],
+        read: requests => readLogs(page, requests),
+        write: (id, span) => page.byId.get(id)?.write(span, scan),
       },
       release: () => this.#budget.finishScan(scan),
     }
   }
 
-  #open(topic: CachedTopic, version: LogVersion): OpenedLog {
-    const cachedLog = topic.byPartition.get(version.partition)
-    if (cachedLog !== undefined && isSameVersion(cachedLog.version, version))
-      return { id: cachedLog.id, newest: cachedLog.newestBatch }
-    discardLog(topic, cachedLog)
+  #open(page: CachedPage, topic: string, version: LogVersion): OpenedLog {
+    const byPartition = page.byTopic.get(topic) ?? new Map<number, CachedLog>()
+    const cachedLog = byPartition.get(version.partition)
+    if (cachedLog !== undefined && page.byId.has(cachedLog.id)) {
+      if (isSameVersion(cachedLog.version, version)) return { id: cachedLog.id, newest: cachedLog.newestBatch }
+      discardLog(page, cachedLog.id)
+    }
     this.#lastId += 1
     const log = new CachedLog(this.#lastId, version, this.#budget)
-    // If caching is disabled, the log is not registered, so that reads with its id miss and writes are ignored.
-    if (topic.isEnabled) {
-      topic.byPartition.set(version.partition, log)
-      topic.byId.set(log.id, log)
+    // Otherwise the log is not registered, so that reads with its id miss and writes are ignored.
+    if (page.holdCount > 0 && !page.disabledTopics.has(topic)) {
+      page.byTopic.set(topic, byPartition.set(version.partition, log))
+      page.byId.set(log.id, log)
     }
     return { id: log.id, newest: undefined }
   }
@@ -170,10 +170,10 @@ const toKey = ({ callerId, connection, topic }: CacheOwner): string => JSON.stri
 
 const isSameVersion = (a: LogVersion, b: LogVersion): boolean => a.topicId === b.topicId && a.leaderEpoch === b.leaderEpoch
 
-function readLogs(topic: CachedTopic, requests: readonly CacheRead[]): CacheResult[] {
+function readLogs(page: CachedPage, requests: readonly CacheRead[]): CacheResult[] {
   let totalBytes = 0
   return requests.map(({ id, from, to }) => {
-    const log = topic.byId.get(id)
+    const log = page.byId.get(id)
     const firstCachedOffset = log?.findFirstCachedOffset(from) ?? to
     if (firstCachedOffset > from) return { spans: [], missingTo: Math.min(firstCachedOffset, to) }
     const bytesMax = Math.min(readBytesMax - totalBytes, partitionReadBytesMax)
@@ -183,14 +183,20 @@ function readLogs(topic: CachedTopic, requests: readonly CacheRead[]): CacheResu
   })
 }
 
-function discardLog(topic: CachedTopic, log: CachedLog | undefined): void {
-  if (log === undefined) return
-  log.clear()
-  topic.byPartition.delete(log.version.partition)
-  topic.byId.delete(log.id)
+function discardLog(page: CachedPage, id: number): void {
+  page.byId.get(id)?.clear()
+  page.byId.delete(id)
 }
 
-function disableTopic(topic: CachedTopic): void {
-  topic.isEnabled = false
-  for (const log of topic.byId.values()) discardLog(topic, log)
+function disableTopics(page: CachedPage, topics: readonly string[]): void {
+  for (const topic of topics) {
+    page.disabledTopics.add(topic)
+    for (const { id } of page.byTopic.get(topic)?.values() ?? []) discardLog(page, id)
+  }
+}
+
+function clearPage(page: CachedPage): void {
+  for (const id of page.byId.keys()) discardLog(page, id)
+  page.byTopic.clear()
+  page.disabledTopics.clear()
 }

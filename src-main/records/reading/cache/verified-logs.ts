@@ -24,10 +24,8 @@ interface LogCheck extends LogVersion {
   readonly newest: NonNullable<OpenedLog['newest']>
 }
 
-/** Only a topic whose `cleanup.policy` is plain `delete` is cacheable. `unknown` means that reading the config failed this time. */
-type Cacheability = 'cacheable' | 'uncacheable' | 'unknown'
-
 const policyTimeoutMs = 3_000
+/** The same for every topic, so that the requests of a topic set can be combined. */
 const checkBytesMax = 8_388_608
 /** A throttled response has no partitions, so the request is repeated. After this many empty responses, the check gives up. */
 const emptyResponsesMax = 8
@@ -41,24 +39,21 @@ export class VerifiedLogs {
   readonly #client: KafkaClient
   readonly #topic: string
   readonly #cache: RemoteCache
-  readonly #cacheability: Promise<Cacheability>
+  readonly #cacheableTopics: Promise<ReadonlySet<string>>
   /** The partitions whose check has begun. `verifiedLogId` stays undefined until the cached log may be used. */
   readonly #checkedPartitions = new Map<number, { readonly leaderEpoch: number; readonly verifiedLogId: number | undefined }>()
 
-  constructor(client: KafkaClient, topic: string, cache: RemoteCache) {
+  constructor(client: KafkaClient, topic: string, cache: RemoteCache, cacheableTopics: Promise<ReadonlySet<string>>) {
     this.#client = client
     this.#topic = topic
     this.#cache = cache
-    // This request starts now, so that it runs while the scan is still fetching its start and end offsets.
-    this.#cacheability = readCacheability(client, topic)
+    this.#cacheableTopics = cacheableTopics
   }
 
   /** Returns the ids of the cached logs that may be read and written, by partition. */
   async verify(partitions: readonly number[], reading: Pick<RangeReading, 'known' | 'signal'>): Promise<Map<number, number>> {
     const { known: knownTopic, signal } = reading
-    const cacheability = await orCancelled(this.#cacheability, signal)
-    if (cacheability === 'uncacheable') this.#cache.notify('disable')
-    if (cacheability !== 'cacheable') return new Map()
+    if (!(await orCancelled(this.#cacheableTopics, signal)).has(this.#topic)) return new Map()
     const { topicId, partitions: leaders } = await this.#client.topic(this.#topic, { signal })
     // Old brokers report no topic id, so a recreated topic would go unnoticed.
     if (topicId === zeroUuid) return new Map()
@@ -81,7 +76,7 @@ export class VerifiedLogs {
   }
 
   async #checkLogs(versions: readonly Omit<LogCheck, 'id' | 'newest'>[], signal: CancelSignal): Promise<void> {
-    const openedLogs = await orCancelled(this.#cache.call('open', versions), signal)
+    const openedLogs = await orCancelled(this.#cache.call('open', this.#topic, versions), signal)
     const checks: LogCheck[] = []
     for (const [index, version] of versions.entries()) {
       const { id, newest } = openedLogs[index] as OpenedLog
@@ -103,8 +98,9 @@ export class VerifiedLogs {
         const countBefore = pendingChecks.size
         for (const fetched of await this.#fetchNewest(leaderId, [...pendingChecks.values()], signal)) {
           const check = pendingChecks.get(fetched.partition)
+          if (check === undefined || isCutOff(check, fetched)) continue
           pendingChecks.delete(fetched.partition)
-          if (check !== undefined) this.#acceptOrDiscard(check, fetched)
+          this.#acceptOrDiscard(check, fetched)
         }
         if (pendingChecks.size === countBefore) emptyResponses += 1
       }
@@ -115,17 +111,21 @@ export class VerifiedLogs {
     }
   }
 
-  /** Requests as many of the batches as fit into one response. */
   #fetchNewest(leaderId: number, checks: readonly LogCheck[], signal: CancelSignal): Promise<readonly FetchedPartition[]> {
-    const positions = []
-    let bytesMax = 0
-    for (const { partition, leaderEpoch, newest } of checks) {
-      if (bytesMax >= checkBytesMax) break
-      const offset = batchBaseOffset(newest.header, 0)
-      positions.push({ topic: this.#topic, partition, leaderEpoch, offset, bytesMax: newest.sizeBytes })
-      bytesMax += newest.sizeBytes
-    }
-    const options = { isolation: 'read_uncommitted', waitMs: 0, bytesMax, connectionName: scanConnectionName, signal } as const
+    const positions = checks.map(({ partition, leaderEpoch, newest }) => ({
+      topic: this.#topic,
+      partition,
+      leaderEpoch,
+      offset: batchBaseOffset(newest.header, 0),
+      bytesMax: newest.sizeBytes,
+    }))
+    const options = {
+      isolation: 'read_uncommitted',
+      waitMs: 0,
+      bytesMax: checkBytesMax,
+      connectionName: scanConnectionName,
+      signal,
+    } as const
     return fetchPartitions(this.#client, leaderId, positions, options)
   }
 
@@ -146,11 +146,28 @@ export class VerifiedLogs {
   }
 }
 
-/** Compaction rewrites batches without any sign that a client could check, so a topic that may be compacted is not cached. */
-async function readCacheability(client: KafkaClient, topic: string): Promise<Cacheability> {
-  const options = { names: ['cleanup.policy'], timeoutMs: policyTimeoutMs }
-  const [topicConfigs] = await describeConfigs(client, [{ type: 'topic', name: topic }], options).catch(() => [])
-  if (topicConfigs?.error === 'TOPIC_AUTHORIZATION_FAILED') return 'uncacheable'
-  if (topicConfigs?.error !== 'NONE') return 'unknown'
-  return topicConfigs.configs.find(it => it.name === 'cleanup.policy')?.value === 'delete' ? 'cacheable' : 'uncacheable'
+/** Whether the response had no room for the batch, which must then be requested again. */
+const isCutOff = ({ newest }: LogCheck, { error, records, highWatermark }: FetchedPartition): boolean =>
+  error === 'NONE' && records.length < batchHeaderBytes && batchBaseOffset(newest.header, 0) < highWatermark
+
+/**
+ * Compaction rewrites batches without any sign that a client could check, so a topic is cacheable only if its `cleanup.policy` is plain
+ * `delete`. One with another or a denied policy is disabled in the cache. After any other failure, the next scan tries again.
+ */
+export async function findCacheableTopics(
+  client: KafkaClient,
+  topics: readonly string[],
+  cache: RemoteCache,
+): Promise<ReadonlySet<string>> {
+  const cacheable = new Set<string>()
+  const disabled = new Set(await cache.call('listDisabled').catch(() => topics))
+  const resources = topics.filter(it => !disabled.has(it)).map(name => ({ type: 'topic', name }) as const)
+  const options = { names: ['cleanup.policy'], synonyms: false, timeoutMs: policyTimeoutMs }
+  const uncacheable: string[] = []
+  for (const { resource, error, configs } of await describeConfigs(client, resources, options).catch(() => [])) {
+    if (error === 'NONE' && configs.find(it => it.name === 'cleanup.policy')?.value === 'delete') cacheable.add(resource.name)
+    else if (error === 'NONE' || error === 'TOPIC_AUTHORIZATION_FAILED') uncacheable.push(resource.name)
+  }
+  if (uncacheable.length > 0) cache.notify('disable', uncacheable)
+  return cacheable
 }

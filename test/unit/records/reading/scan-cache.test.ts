@@ -20,7 +20,7 @@ function createSpan(from: number, to = from + 1): CachedBatchSpan {
 
 function openLog(cache: ScanCache, opened = version) {
   const lease = cache.lease(owner) as CacheLease
-  return { ...lease.access, release: () => lease.release(), id: lease.access.open([opened])[0]?.id ?? -1 }
+  return { ...lease.access, release: () => lease.release(), id: lease.access.open(owner.topic, [opened])[0]?.id ?? -1 }
 }
 
 function createCache(bytesMax?: number) {
@@ -82,7 +82,7 @@ it('is freed with its page, even while a scan continues', () => {
   const log = openLog(cache)
   log.write(log.id, createSpan(0))
   leave()
-  log.write(log.open([version])[0]?.id ?? -1, createSpan(1))
+  log.write(log.open(owner.topic, [version])[0]?.id ?? -1, createSpan(1))
   expect(cache.sizeBytes).toBe(0)
   expect(cache.lease(owner)).toBeUndefined()
 })
