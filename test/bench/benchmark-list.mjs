@@ -22,6 +22,7 @@ export const benchmarks = {
   scan: { file: 'scan.mjs', about: 'JSON, Avro and Protobuf in the CLI, beside kcat', options: ['data', 'vs-release'] },
   search: { file: 'search.mjs', about: 'seeking and searching in the UI', options: ['vs-release'] },
   'topic-set': { file: 'topic-set.mjs', about: 'searching and following 500 small topics' },
+  'remote-search': { file: 'remote-search.mjs', about: 'following an id through 291 topics of a remote cluster' },
   ui: { file: 'ui.mjs', about: 'export, Live, tabs and long lists in the UI' },
   scale: { file: 'scale.mjs', about: 'a simulated cluster with 15,000 groups', options: ['minutes', 'conditions', 'vs-release'] },
   'past-lag': { file: 'past-lag.mjs', about: 'rebuilt lag beside an independent sampler; an hour each', options: ['vs-kafka'] },

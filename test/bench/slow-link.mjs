@@ -2,10 +2,9 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { importHelper } from '../helpers/project/build-tool.mjs'
 
-const slowLink = { roundTripMs: 50, megabitsPerSecond: 10 }
-
 /** Returns the address mappings of a connection that reaches these brokers through one slow link. */
-export async function openSlowLink(run, bootstrap) {
+export async function openSlowLink(run, bootstrap, { megabitsPerSecond = 10 } = {}) {
+  const slowLink = { roundTripMs: 50, megabitsPerSecond }
   const { SharedLink } = await importHelper(run, 'clusters/large-cluster/shared-link.ts')
   const env = { clock: { monotonicMs: () => performance.now() }, timers: { after: (ms, work) => setTimeout(work, ms) } }
   const link = { up: new SharedLink(env, () => slowLink), down: new SharedLink(env, () => slowLink), requests: 0 }

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { callStream } from './bridge.mjs'
@@ -11,23 +10,8 @@ const topics = { kind: 'pattern', pattern: 'small-.*' }
 
 export const caption = 'makes the UI’s calls on 200,000 JSON orders: in 500 topics with one partition, and in one topic with six.'
 export const parts = {
-  search: (_, cluster) => measureSearch(cluster, 'text search, ms'),
+  search: (_, cluster) => measureSearch(cluster),
   live: measureLive,
-  latency(run, cluster) {
-    const program = join(run.checkout, 'out', 'main', 'kafka-commands.js')
-    execFileSync(process.execPath, [
-      program,
-      'faults',
-      'add',
-      '--client',
-      'brokerbench-scan',
-      '--delay',
-      '50ms',
-      '--data',
-      cluster.dataFolder,
-    ])
-    return measureSearch(cluster, 'text search with 50 ms of latency, ms')
-  },
 }
 
 export async function prepare(run) {
@@ -46,7 +30,7 @@ export async function prepare(run) {
   return { ...cluster, count: names.length * ordersPerTopic }
 }
 
-function measureSearch(cluster, label) {
+function measureSearch(cluster) {
   const calls = { '500 topics': ['topicSet.scan', { topics }], 'one topic': ['records.scan', { topic: 'large' }] }
   const search = async column => {
     const [name, input] = calls[column]
@@ -57,7 +41,7 @@ function measureSearch(cluster, label) {
     })
     if (scanned !== cluster.count) throw new Error(`${name} searched ${scanned} records`)
   }
-  return measureColumns(Object.keys(calls), async column => ({ [label]: await timeMs(() => search(column)) }), 5)
+  return measureColumns(Object.keys(calls), async column => ({ 'text search, ms': await timeMs(() => search(column)) }), 5)
 }
 
 async function measureLive(run, cluster) {
