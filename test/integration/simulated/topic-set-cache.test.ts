@@ -28,16 +28,24 @@ const createDecoding = (topic: string) => newDecoding({ topic, key: 'auto', valu
 const allTopics = { connection: 'any', topics: { kind: 'all' }, plan: {} } as const
 const query = (words: string) => ({ kind: 'query', text: words }) as const
 
-/** Each record is a batch of its own, and the records alternate between two partitions. */
-async function fill({ client, sleep }: Simulated, topics: string[], { count = 20, recordBytes = 1_000, status = 'old' } = {}) {
+/** Each record is a batch of its own, and the records alternate between the partitions. */
+async function fill(
+  { client, sleep }: Simulated,
+  topics: string[],
+  { count = 20, partitions = 2, recordBytes = 1_000, status = 'old' } = {},
+) {
   await createTopics(
     client,
-    topics.map(name => ({ name, assignments: [[1], [1]] })),
+    topics.map(name => ({ name, assignments: Array.from({ length: partitions }, () => [1]) })),
   )
   await sleep(1_000)
   const producer = new KafkaProducer({ 'batch.size': 100 }, client)
   const send = (topic: string, n: number) =>
-    producer.send({ topic, partition: n % 2, value: text(JSON.stringify({ n, status, padding: 'x'.repeat(recordBytes) })) })
+    producer.send({
+      topic,
+      partition: n % partitions,
+      value: text(JSON.stringify({ n, status, padding: 'x'.repeat(recordBytes) })),
+    })
   await Promise.all(topics.flatMap(topic => Array.from({ length: count }, (_, n) => send(topic, n))))
 }
 
@@ -95,10 +103,10 @@ it('downloads 40 topics once for a search, its refinement and statistics, and ch
 
 it('keeps the batches whose check does not fit into the first response', () =>
   simulate(options, async sim => {
-    await fill(sim, ['a', 'b', 'c', 'd', 'e'], { count: 4, recordBytes: 900_000 })
+    await fill(sim, ['a', 'b', 'c'], { count: 8, partitions: 4, recordBytes: 900_000 })
     const { scan } = openPage(sim)
     await scan('n:0')
-    expect((await scan('n:1')).bytes).toBeLessThan(10_000_000)
+    expect((await scan('n:1')).bytes).toBeLessThan(11_500_000)
   }))
 
 it('drops only the topic that has become compacted', () =>
