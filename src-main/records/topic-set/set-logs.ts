@@ -3,7 +3,7 @@ import type { TopicSet } from '../../contract/topic-set.ts'
 import type { SelectionSource } from '../search/record-selection.ts'
 import { listTopicsInSet } from './list-topics.ts'
 
-export interface SetLog {
+interface SetLog {
   readonly topic: string
   readonly partition: number
   readonly start: number
