@@ -13,7 +13,7 @@ import { type GroupLag, isHealthyAndRarelySampled } from '../../../sampling/grou
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { indexByPartition } from '../groups/partition-index.ts'
-import { GroupProgress, isRebalancing } from '../groups/progress.ts'
+import { GroupProgress, isRebalancing } from '../../../sampling/progress/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
 type Sources = Pick<ConnectionMonitor, 'polling' | 'denials' | 'sampler'>

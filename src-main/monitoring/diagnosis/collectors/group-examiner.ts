@@ -11,7 +11,7 @@ import { type Draft, isAdvice, plainVerdict } from '../finding.ts'
 import { examineGroup } from '../groups/diagnose-group.ts'
 import type { ShareGroupActivity } from '../groups/group-input.ts'
 import { listTrendTotals } from '../groups/trend/lag-trend.ts'
-import { isRebalancing } from '../groups/progress.ts'
+import { isRebalancing } from '../../../sampling/progress/progress.ts'
 import type { FollowedGroups } from './followed-groups.ts'
 import { buildSampledDetail } from './sampled-detail.ts'
 

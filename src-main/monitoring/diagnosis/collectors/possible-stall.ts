@@ -3,7 +3,7 @@
 import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
-import type { GroupProgress, PartitionProgress } from '../groups/progress.ts'
+import type { GroupProgress, PartitionProgress } from '../../../sampling/progress/progress.ts'
 import { defaultStallThresholdMs, minStallThresholdMs } from '../groups/stalled-partitions.ts'
 
 /** Whether one of the group's partitions has old records and no recent commit, but has not reached the stall threshold yet. */

@@ -5,7 +5,7 @@ import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import { recentRebalanceMs } from '../groups/rebalances.ts'
-import { isNotReady } from '../groups/progress.ts'
+import { isNotReady } from '../../../sampling/progress/progress.ts'
 
 type Sampler = ConnectionMonitor['sampler']
 

@@ -4,7 +4,7 @@
 // commit only once a minute.
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
-import type { GroupProgress } from '../groups/progress.ts'
+import type { GroupProgress } from '../../../sampling/progress/progress.ts'
 import { recentRebalanceMs } from '../groups/rebalances.ts'
 import { mayBeStalled } from './possible-stall.ts'
 import { hasUnreadOffsets } from './suspect-groups.ts'

@@ -4,7 +4,7 @@
 // the commit that moves this offset.
 import type { CommitActivity } from '../../../../broker-core/traffic/groups/commits.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
-import type { Wait } from './progress.ts'
+import type { Wait } from '../../../sampling/progress/progress.ts'
 import type { MemberActivity } from './activity-index.ts'
 import type { PartitionState } from './partition-state.ts'
 

@@ -10,7 +10,7 @@ import { oncePer } from '../../../base/once.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
 import { rowsOfGroup, rowsOfTopic, sumCounts } from '../clients/client-context.ts'
 import type { Rebalance } from './group-input.ts'
-import type { PartitionProgress } from './progress.ts'
+import type { PartitionProgress } from '../../../sampling/progress/progress.ts'
 
 /** A record counts as backlog if it was already this old at a commit that did not cover it. */
 const backlogMs = 10_000

@@ -10,7 +10,7 @@ import { computeAverageRates, listEarlierRebalances } from './earlier-history.ts
 import type { GroupInput, Rebalance } from './group-input.ts'
 import type { TrendVerdict } from './trend/lag-trend.ts'
 import { indexByPartition } from './partition-index.ts'
-import { GroupProgress, type OffsetSample } from './progress.ts'
+import { GroupProgress, type OffsetSample } from '../../../sampling/progress/progress.ts'
 import { getActivityIndex, type MemberActivity } from './activity-index.ts'
 import { buildPartitionState, clampLag, type PartitionState, sumWaitingRecords } from './partition-state.ts'
 import { buildCommitter, type Committer } from './commit-interval.ts'

@@ -4,7 +4,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import type { GroupDetail, RebalanceEvent } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import type { LagTotal } from './trend/lag-points.ts'
-import type { GroupProgress } from './progress.ts'
+import type { GroupProgress } from '../../../sampling/progress/progress.ts'
 import { type Draft } from '../finding.ts'
 
 /** Counts the records that a member of a share group held for longer than their acquisition lock. */

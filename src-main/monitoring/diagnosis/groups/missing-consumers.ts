@@ -4,7 +4,7 @@
 // A group without members is not necessarily stopped, because a standalone consumer commits without joining it, as after `assign()`.
 // The local cluster's brokers see such a consumer directly. On a remote cluster, it only shows in the committed offsets that we poll.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
-import { isNotReady, isRebalancing } from './progress.ts'
+import { isNotReady, isRebalancing } from '../../../sampling/progress/progress.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { GroupDiagnosisContext, ContextWithTrend } from './group-context.ts'
 import { overdueAfterMs, overdueForIntervalMs, minStallThresholdMs } from './stalled-partitions.ts'

@@ -7,7 +7,7 @@ import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { withEarlierProgress } from './earlier-history.ts'
 import type { GroupInput } from './group-input.ts'
 import type { PartitionIndex } from './partition-index.ts'
-import { GroupProgress, type PartitionProgress } from './progress.ts'
+import { GroupProgress, type PartitionProgress } from '../../../sampling/progress/progress.ts'
 import { indexAssigned, type MemberActivity } from './activity-index.ts'
 
 export interface PartitionState extends GroupPartition {

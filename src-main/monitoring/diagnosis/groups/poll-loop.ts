@@ -3,7 +3,7 @@
 import { identifyLibrary } from '../libraries.ts'
 import type { MemberContext } from './group-context.ts'
 import type { PartitionState } from './partition-state.ts'
-import type { PartitionProgress } from './progress.ts'
+import type { PartitionProgress } from '../../../sampling/progress/progress.ts'
 
 export const defaultMaxPollIntervalMs = 300_000
 const defaultMaxPollRecords = 500

@@ -15,7 +15,7 @@ import {
   findPausedPartitions,
   measureCommitGapMs,
 } from './poll-loop.ts'
-import { isRebalancing } from './progress.ts'
+import { isRebalancing } from '../../../sampling/progress/progress.ts'
 import { describeGroupSuspects } from '../suspects/select-suspects.ts'
 import type { Draft } from '../finding.ts'
 import { distinct, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'

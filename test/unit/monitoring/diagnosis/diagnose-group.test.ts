@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { memberName } from '../../../../src-main/shared/wording/member-name.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import type { GroupInput } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
-import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import { type Given, held, member, one, reading, startMs, two } from './group-samples.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { GroupProgress, type OffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { GroupProgress, type OffsetSample } from '../../../../src-main/sampling/progress/progress.ts'
 
 type Sample = readonly [seconds: number, offset: number, end: number, fields?: Partial<OffsetSample>]
 

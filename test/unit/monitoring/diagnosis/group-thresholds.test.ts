@@ -3,7 +3,7 @@ import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import type { GroupInput } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
-import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
 import { type Given, held, one, reading, startMs, two } from './group-samples.ts'
 
 const listFindings = (input: GroupInput): string[] => diagnoseGroup(input).findings.map(it => `${it.level} ${it.id}`)

@@ -4,7 +4,7 @@ import type { GroupDiagnosis } from '../../../../src-main/contract/views/finding
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import type { Rebalance } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
-import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
 import { toListedTrend } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-trend.ts'
 import { bulk } from '../../../helpers/project/bulk.ts'
 import { seededRandom } from '../../../helpers/simulation/sim-random.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { mayBeStalled } from '../../../../src-main/monitoring/diagnosis/collectors/possible-stall.ts'
-import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
 import { GroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
 
 interface Case {

@@ -8,7 +8,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import { summarizeRequest } from '../../../../broker-core/traffic/recording/summary.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
-import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import { createTopology } from '../../../helpers/clients/streams-member.ts'
 import { type Stage, staged, table } from './client-stage.ts'

@@ -13,7 +13,7 @@ import type { Committer } from '../commit-interval.ts'
 import { describeLag, formatRecordRate } from '../group-draft.ts'
 import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from '../lag-text.ts'
 import { findLongestStallMs } from '../partition-state.ts'
-import { negligibleLag } from '../progress.ts'
+import { negligibleLag } from '../../../../sampling/progress/progress.ts'
 import { minStallThresholdMs } from '../stalled-partitions.ts'
 
 /** A lag of fewer records than are produced in this time is normal. */

@@ -2,8 +2,8 @@
 // A *wait* lasts from the first sample that shows lag until the next commit. A commit leaves a *backlog* if it does not cover the records
 // that were already there when the wait began. Example: at 1 s, the committed offset is 10 and the end offset is 100. At 5 s, the
 // committed offset is 60. That is a wait of 4 s, and a backlog, because offsets 60 to 99 have to wait for another commit.
-import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { closeSamplesMs } from '../../../sampling/offset-history.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { closeSamplesMs } from '../offset-history.ts'
 import { noWaits, type PartitionProgress, type SampledWait } from './progress-rows.ts'
 
 export interface SampledPartition extends TopicPartition {

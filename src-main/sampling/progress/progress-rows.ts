@@ -1,6 +1,6 @@
 // Stores the commit history of each partition of a group as rows of numbers, because a group may have 100,000 partitions.
-import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { PartitionRows } from '../../../sampling/groups/partition-rows.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { PartitionRows } from '../groups/partition-rows.ts'
 
 /** How the committed offset of one partition has moved. */
 export interface PartitionProgress {

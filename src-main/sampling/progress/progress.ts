@@ -1,9 +1,9 @@
 // Tracks how a group's committed offsets move from sample to sample, to tell how long its records wait and how fast it consumes.
 // This file decides for the whole group when waits must start again: after a *gap* (a time in which the group was not observed), an offset
 // reset or a change of the group's state, and during a rebalance. `partition-waits.ts` measures the waits of each partition.
-import { comparePartitions, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
+import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
-import { OffsetRates, type SummedSample } from './trend/offset-rates.ts'
+import { OffsetRates, type SummedSample } from './offset-rates.ts'
 import { applySampleInPlace, restartProgress, type SampledPartition, type SampleInterval } from './partition-waits.ts'
 
 export type { PartitionProgress, Wait }
