@@ -2,9 +2,10 @@
 // offset 70 and the end offset 100, the lag is 30. If retention has moved the start offset to 80, the lag is 20, and 10 records count as
 // removed. `lagMs` is the age of the oldest unconsumed record. In all these values, null means unknown.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import type { GroupPartition, GroupSummary, Stall } from '../../contract/views/groups.ts'
+import type { GroupPartition, GroupSummary } from '../../contract/views/groups.ts'
 import type { Backlog, OffsetHistory } from '../../sampling/offset-history.ts'
 import { summarizePastEnd } from '../../sampling/groups/partition-lag.ts'
+import type { PartitionProgress } from '../../sampling/progress/progress.ts'
 import type { Committed } from '../../sampling/polling/probe.ts'
 import {
   combineTimeLags,
@@ -20,18 +21,18 @@ import {
 interface PartitionState extends Pick<GroupPartition, 'startOffset' | 'endOffset' | 'memberId'> {
   /** The entry from the group's offsets. A negative offset in it means that nothing has been committed. */
   readonly commit: Committed | undefined
-  /** Set if the sampler's last poll found the group stuck at an offset of this partition. The group may have moved on since. */
-  readonly stall: Stall | undefined
+  /** As of the sampler's last poll. The group may have moved on since. */
+  readonly progress: Pick<PartitionProgress, 'offset' | 'unmovedSinceMs'> | undefined
 }
 
 /** Returns the row of one partition. `addTimeLag` completes it. */
 export function toGroupPartition({ topic, partition }: TopicPartition, state: PartitionState): GroupPartition {
-  const { commit, startOffset, endOffset, memberId, stall } = state
+  const { commit, startOffset, endOffset, memberId, progress } = state
   const committed = commit === undefined || commit.offset < 0 ? null : commit.offset
   const resumeOffset = findResumeOffset({ committed, startOffset })
   const lag = committed === null ? null : countLag(resumeOffset, state)
   const hasLag = lag !== null && lag > 0
-  const isStillStalled = hasLag && stall !== undefined && stall.offset === committed
+  const isStillStalled = hasLag && progress !== undefined && progress.offset === committed
   return {
     topic,
     partition,
@@ -42,7 +43,7 @@ export function toGroupPartition({ topic, partition }: TopicPartition, state: Pa
     lagMs: lag === 0 ? 0 : null,
     memberId,
     metadata: commit === undefined || commit.metadata === '' ? null : commit.metadata,
-    stoodSinceMs: isStillStalled ? stall.fromMs : null,
+    stoodSinceMs: isStillStalled ? progress.unmovedSinceMs : null,
   }
 }
 

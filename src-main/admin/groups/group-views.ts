@@ -6,7 +6,7 @@ import { committedOffsets } from '../../../broker-core/client/admin/group-offset
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
-import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
+import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, GroupSetting } from '../../contract/views/groups.ts'
 import { toClientError } from '../../base/failures.ts'
 import type { GroupLagTracker } from '../../sampling/groups/group-lag.ts'
 import type { OffsetHistory } from '../../sampling/offset-history.ts'
@@ -91,8 +91,6 @@ export interface GroupSources {
   readonly findHistory?: (topic: string) => OffsetHistory | undefined
   readonly client: KafkaClient
   readonly lagTracker: GroupLagTracker | undefined
-  /** The partitions in which the group is stuck, by partition key. */
-  readonly stalls: ReadonlyMap<string, Stall>
   readonly nowMs: () => number
   readonly signal: AbortSignal
 }
@@ -116,7 +114,7 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
       startOffset: startOffsets.get(key) ?? null,
       endOffset: endOffsets.get(key) ?? null,
       memberId: owners.get(key) ?? null,
-      stall: sources.stalls.get(key),
+      progress: sources.lagTracker?.progress?.of({ topic, partition }),
     }
     return addTimeLag(toGroupPartition({ topic, partition }, state), sources.findHistory?.(topic), asOfMs)
   })

@@ -122,8 +122,9 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
       if (failure !== null) throw new FailureError(failure)
       return { groups: groups.length, durationMs: workbench.nowMs() - sampler.startedAtMs, ...describeMissingGroups(sampler) }
     },
-    async 'findings.group'({ connection, group, isAbridged }) {
-      const diagnosis = await getFindings(connection).ofGroup(group)
+    'findings.unsettled': ({ connection, group }) => getFindings(connection).listUnsettled(group),
+    async 'findings.group'({ connection, group, isAbridged, waitsForPast }) {
+      const diagnosis = await getFindings(connection).ofGroup(group, { waitsForPast })
       // With `isAbridged`, the diagnosis of a very large group only covers the partitions with the highest lag.
       const largeGroup = isAbridged === true ? await describeLargeGroup(workbench.monitors.of(connection), group) : undefined
       if (diagnosis === null || largeGroup === undefined) return diagnosis

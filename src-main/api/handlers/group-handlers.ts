@@ -53,7 +53,7 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
     async 'groups.detail'(request, { signal }) {
       if (request.skipsSampler === true) {
         const client = clusters.client(request.connection)
-        return await fetchGroupDetail(request.group, { client, lagTracker: undefined, stalls: new Map(), nowMs, signal })
+        return await fetchGroupDetail(request.group, { client, lagTracker: undefined, nowMs, signal })
       }
       const monitor = monitors.of(request.connection)
       const detail = await readDetail(monitor, request, { nowMs, signal })
@@ -137,7 +137,7 @@ async function readDetail(
   { group, isAbridged = false }: ParsedOf<'groups.detail'>,
   options: Pick<GroupSources, 'nowMs' | 'signal'>,
 ): Promise<GroupDetail> {
-  const { sampler, lagStore } = monitor
+  const { sampler } = monitor
   const isLargeCluster = sampler.budget.isLimited
   // In a large cluster, the UI's requests use a separate broker connection, so that they don't queue behind others.
   const client = isLargeCluster ? withConnection(monitor.client, uiConnectionName) : monitor.client
@@ -147,9 +147,8 @@ async function readDetail(
     const detailFromLastPoll = await describeLargeGroup(monitor, group)
     if (detailFromLastPoll !== undefined) return detailFromLastPoll
   }
-  const stalls = lagStore.currentWaits(group)
   const findHistory = (topic: string) => sampler.topic(topic)?.history
-  const detail = await fetchGroupDetail(group, { ...options, client, lagTracker: sampler.group(group), findHistory, stalls })
+  const detail = await fetchGroupDetail(group, { ...options, client, lagTracker: sampler.group(group), findHistory })
   const isStopped = detail.members.length === 0 && detail.partitions.some(it => it.committed !== null)
   if (isStopped && sampler.listed(group) === undefined) sampler.addUnlisted(detail.summary)
   const hasTooManyPartitions = detail.partitions.length > wholePartitionsMax

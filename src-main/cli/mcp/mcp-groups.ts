@@ -3,11 +3,10 @@ import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import { knownRecords, sumLags, toPartitionLag } from '../../contract/lag.ts'
-import type { Verdict } from '../../contract/views/findings.ts'
+import type { GroupDiagnosis } from '../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../monitoring/diagnosis/groups/diagnose-group.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'
-import { describeCurrentStall, stallsVisibleAfterMs } from '../own/lag/current-stall.ts'
 import { formatVerdict } from '../own/lag/group-diagnoses.ts'
 import { summarizeHistory, toJsonPoint, toJsonSummary } from '../own/lag/history-output.ts'
 import { parseHistoryRange, readGroupHistory } from '../own/lag/read-history.ts'
@@ -69,16 +68,11 @@ export const groupLag = tool({
     const detail = await cluster.call('groups.detail', { group })
     const partitions = listRelevantPartitions(detail)
     const lag = sumLags(partitions.map(toPartitionLag))
-    const mayBeStuck = detail.members.length > 0 && detail.summary.type !== 'share' && knownRecords(lag) !== 0
-    const [verdict, stall] = await Promise.all([
-      waitForVerdict(cluster, detail),
-      mayBeStuck ? findUnsampledStall(cluster, group) : undefined,
-    ])
-    const reason = [stall, formatVerdict(verdict)].filter(Boolean).join(' ')
+    const { verdict, isUnjudged } = await waitForDiagnosis(cluster, detail)
     const rebalances = withRebalances ? await cluster.run('groups.rebalances', { group }, { until: () => true }) : undefined
     const notChecked = [
       ...detail.missing,
-      ...(stall === null ? ['It is not known yet whether the group is stuck. Call again in a few minutes.'] : []),
+      ...(isUnjudged ? ['It is not known yet whether the group is stuck or falling behind. Call again in a few minutes.'] : []),
       ...(withRebalances ? [sampledRebalancesNote] : []),
       ...(withRebalances && !cluster.isSampledByApp ? [earlierRebalancesNote] : []),
     ]
@@ -89,7 +83,7 @@ export const groupLag = tool({
       members: detail.members.length,
       lag: knownRecords(lag),
       lagKind: lag.kind,
-      reason,
+      reason: formatVerdict(verdict),
       rebalances: rebalances?.slice(-rebalancesMax).map(toJsonRebalance),
       ...(rebalances && rebalances.length > rebalancesMax && { earlierRebalances: rebalances.length - rebalancesMax }),
       ...(notChecked.length > 0 && { notChecked }),
@@ -101,12 +95,6 @@ export const groupLag = tool({
     return { about, rows, rowsAre: 'partitions', link: { page } }
   },
 })
-
-/** Once the cluster has been sampled long enough, the diagnosis knows more than the past commits. */
-async function findUnsampledStall(cluster: ClusterApi, group: string): ReturnType<typeof describeCurrentStall> {
-  const sampled = await cluster.call('findings.sampled', {}).catch(() => undefined)
-  return (sampled?.durationMs ?? 0) >= stallsVisibleAfterMs ? undefined : await describeCurrentStall(cluster, group, Date.now())
-}
 
 const sampledRebalancesNote = 'Rebalances are found by sampling, so several in quick succession can appear as one.'
 const earlierRebalancesNote =
@@ -148,19 +136,19 @@ const toJsonRebalance = ({ atMs, reason, membersAfter, movedTotal, unsettledMs }
 })
 
 /** Waits for a diagnosis that does not contradict `detail`, and for a commit if the members' consume rate is still unknown. */
-async function waitForVerdict(cluster: ClusterApi, detail: GroupDetail): Promise<Verdict> {
+async function waitForDiagnosis(cluster: ClusterApi, detail: GroupDetail): Promise<GroupDiagnosis> {
   const { group, lag } = detail.summary
   const deadlineMs = performance.now() + verdictTimeoutMs
   for (;;) {
-    const diagnosis = await cluster.call('findings.group', { group }).catch(() => null)
+    const diagnosis = await cluster.call('findings.group', { group, waitsForPast: true }).catch(() => null)
     // The user may be allowed to describe a group that the cluster does not list.
-    if (diagnosis === null) return diagnoseGroup({ detail }).verdict
+    if (diagnosis === null) return diagnoseGroup({ detail })
     const { verdict, members, readPerSecond, asOfMs } = diagnosis
     const isCurrent =
       asOfMs >= detail.asOfMs || (isDeepStrictEqual(diagnosis.lag, lag) && members.length === detail.members.length)
     const isAwaitingCommit = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
-    if (isCurrent && !isAwaitingCommit) return verdict
-    if (performance.now() >= deadlineMs) return isCurrent ? verdict : diagnoseGroup({ detail }).verdict
+    if (isCurrent && !isAwaitingCommit) return diagnosis
+    if (performance.now() >= deadlineMs) return isCurrent ? diagnosis : diagnoseGroup({ detail })
     await setTimeout(verdictRetryAfterMs)
   }
 }

@@ -2,8 +2,27 @@
 // Each entry reads `call<Response>()(inputSchema, policy)`; a `stream` yields items instead. In the policy, `writes` says whether the call
 // changes the cluster, and `transports` lists who may call it (by default, only the UI).
 import { z } from 'zod'
-import type { DiagnosisScope, Diagnosis, DiagnosisUpdate, Finding, GroupDiagnosis, SampledScope } from '../views/findings.ts'
-import { call, onAbridgedGroup, onConnection, onGroup, onTopic, stream, offset, partition, topicName } from './common.ts'
+import type {
+  DiagnosisScope,
+  Diagnosis,
+  DiagnosisUpdate,
+  Finding,
+  GroupDiagnosis,
+  SampledScope,
+  UnsettledGroups,
+} from '../views/findings.ts'
+import {
+  call,
+  internalField,
+  onAbridgedGroup,
+  onConnection,
+  onGroup,
+  onTopic,
+  stream,
+  offset,
+  partition,
+  topicName,
+} from './common.ts'
 import type { ApplicationMap, RecordClients } from '../views/applications.ts'
 import type { Explanations } from '../views/explanations.ts'
 import type { ObservedClientView, RequestFields, RequestsUpdate } from '../views/requests.ts'
@@ -70,10 +89,19 @@ export const findingsCalls = {
     internal: true,
     transports: ['cli', 'mcp'],
   }),
+  /** Reads past commits where they are needed, so later findings may be dated earlier. */
+  'findings.unsettled': call<UnsettledGroups>()(onConnection.extend({ group: onGroup.shape.group.optional() }), {
+    writes: false,
+    internal: true,
+    transports: ['cli', 'mcp'],
+  }),
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */
-  'findings.group': call<GroupDiagnosis | null>()(onAbridgedGroup, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
+  'findings.group': call<GroupDiagnosis | null>()(onAbridgedGroup.extend({ waitsForPast: internalField(z.boolean()) }), {
+    writes: false,
+    transports: ['ui', 'cli', 'mcp'],
+  }),
   /** The current findings about a topic and the groups that consume it. */
   'findings.topic': call<Diagnosis>()(onTopic, { writes: false }),
   /** Explains a group and its topics, or a topic and its consumers. With neither, returns the cluster's notable explanations. */

@@ -34,6 +34,11 @@ export interface Finding {
   readonly cost: Cost | null
   /** When it was first seen; null if unknown. */
   readonly sinceMs: number | null
+  /**
+   * Set if it was already under way at `sinceMs`, and nothing is known about the time before.
+   * @internal
+   */
+  readonly isSinceBound?: true
   /** How often it has occurred since `sinceMs`, and when it last did. Absent for a continuous state. */
   readonly repeats?: { readonly count: number; readonly lastMs: number }
   /** When it ended, and the evidence for that. Absent while it is open. */
@@ -73,6 +78,15 @@ export interface SampledScope {
   readonly durationMs: number
   /** Why groups may be missing. */
   readonly incomplete?: string
+}
+
+/** What a group's past commits suggest, before sampling has confirmed it. `evidence` says so. */
+export type UnconfirmedFinding = Pick<Finding, 'id' | 'sentence' | 'evidence' | 'sinceMs' | 'isSinceBound' | 'about'>
+
+/** The groups that have no finding for their lag, but are not known to be healthy. */
+export interface UnsettledGroups {
+  readonly unconfirmed: readonly UnconfirmedFinding[]
+  readonly unjudged: readonly string[]
 }
 
 interface FixSnippet {
@@ -164,6 +178,13 @@ export interface GroupDiagnosis {
   readonly findings: readonly Finding[]
   /** The group's closed findings, newest first. */
   readonly earlier?: readonly Finding[]
+  /** @internal */
+  readonly unconfirmed?: UnconfirmedFinding
+  /**
+   * Set while too little is known to tell whether the group is stuck or falling behind.
+   * @internal
+   */
+  readonly isUnjudged?: true
   readonly members: readonly MemberDiagnosis[]
   /** The lag that the verdict and the findings refer to. */
   readonly lag: Lag

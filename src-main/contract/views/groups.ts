@@ -212,8 +212,8 @@ export interface GroupLagLine {
 }
 
 /**
- * A period in which a partition had lag but its committed offset did not advance. It lasts at least 10 s, and at least twice the group's
- * usual commit interval.
+ * A period in which a partition had lag but its committed offset did not advance. It lasts at least 15 s, and more than twice the
+ * group's usual commit interval.
  */
 export interface Stall {
   readonly group: string

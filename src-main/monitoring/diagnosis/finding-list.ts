@@ -1,7 +1,7 @@
 // The one list of a connection's findings. Checks derive what is open from the evidence, so the list only remembers what has ended.
 import { isDeepStrictEqual } from 'node:util'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
-import type { Finding, GroupDiagnosis } from '../../contract/views/findings.ts'
+import type { Finding, GroupDiagnosis, Verdict } from '../../contract/views/findings.ts'
 import {
   type Draft,
   isAdvice,
@@ -14,6 +14,7 @@ import {
 } from './finding.ts'
 import { Incidents } from './incidents.ts'
 import { isOpen } from './lifetime.ts'
+import { joinSentences } from './wording.ts'
 
 type Closure = NonNullable<Finding['closed']>
 
@@ -119,9 +120,14 @@ export function selectForGroup(group: string, diagnosis: GroupDiagnosis, { open,
   const [worst] = findings
   // The page must still say that the group cannot be examined, if its worst finding is from the last examination.
   const isUnknown = diagnosis.topicLags === undefined && worst?.about.kind === 'group'
+  const { unconfirmed } = diagnosis
+  const addUnconfirmed = (verdict: Verdict): Verdict =>
+    unconfirmed
+      ? { ...verdict, rest: joinSentences(verdict.rest, `Unconfirmed: ${unconfirmed.sentence}`, unconfirmed.evidence) }
+      : verdict
   return {
     ...diagnosis,
-    ...(worst && { findings, verdict: isUnknown ? diagnosis.verdict : toVerdict(worst) }),
+    ...(worst && { findings, verdict: isUnknown ? diagnosis.verdict : addUnconfirmed(toVerdict(worst)) }),
     ...toEarlierField(earlier.filter(namesGroup)),
   }
 }

@@ -33,7 +33,10 @@ export type Basis = { readonly harmless?: string } & (
 export interface DraftContent
   extends Pick<Finding, 'sentence' | 'evidence' | 'cure' | 'about'>,
     Partial<
-      Pick<Finding, 'clients' | 'groups' | 'topics' | 'lines' | 'cost' | 'sinceMs' | 'error' | 'libraryDefault' | 'closed'>
+      Pick<
+        Finding,
+        'clients' | 'groups' | 'topics' | 'lines' | 'cost' | 'sinceMs' | 'isSinceBound' | 'error' | 'libraryDefault' | 'closed'
+      >
     > {
   readonly id: FindingId
   /** Distinguishes findings of the same kind about the same client or group, for example by their topic. */
@@ -150,6 +153,7 @@ function buildFinding(draft: Draft): Finding {
     lines,
     cost,
     sinceMs,
+    ...(draft.isSinceBound && { isSinceBound: true }),
     about,
     ...(error && { error }),
     ...(level !== 'problem' && harmless && { caveat: stripBidiControls(harmless) }),

@@ -46,6 +46,8 @@ const getShared = oncePer((monitor: ConnectionMonitor) => ({
   runningByGroup: new Map<string, Promise<unknown>>(),
 }))
 
+export const getEndOffsetLookup = (monitor: ConnectionMonitor): EndOffsetLookup => getShared(monitor).lookup
+
 export async function* watchPastLag(
   monitor: ConnectionMonitor,
   request: PastLagRequest,

@@ -1,9 +1,9 @@
-// Finds the stalls of a rebuilt period, as `stall-tracker.ts` defines them.
+// Finds the stalls of a rebuilt period, as `stall-rule.ts` defines them.
 import { findFirstIndex } from '../../../broker-core/kafka/base/find-first-index.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Stall } from '../../contract/views/groups.ts'
 import type { PastLag, TimeRange } from '../../contract/views/past-lag.ts'
-import { defaultStallThresholdMs, isStall, knownIntervalCommitsMin, recentWaitsMax } from '../../sampling/groups/stall-tracker.ts'
+import { defaultStallThresholdMs, isStall, knownIntervalCommitsMin, recentWaitsMax } from '../../sampling/progress/stall-rule.ts'
 import { isInRange } from '../../shared/past-lag.ts'
 import type { PartitionPoints, PastPoint } from './end-offsets/check-ends.ts'
 import type { CommitStep } from './commits/group-past.ts'

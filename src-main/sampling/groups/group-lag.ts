@@ -14,7 +14,7 @@ import {
   type TimeLag,
   unknownLag,
 } from '../../contract/lag.ts'
-import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
+import type { LagHistory, LagSample, PastEnd, Stall } from '../../contract/views/groups.ts'
 import { LiveHistory } from '../live-history.ts'
 import { MissedPollFilter } from '../missed-polls.ts'
 import { closeSamplesMs } from '../offset-history.ts'
@@ -24,6 +24,8 @@ import { GroupRateMeter } from './group-rates.ts'
 import { type PartitionLag, PartitionLags, summarizePastEnd, sumGroupLag } from './partition-lag.ts'
 import { areSamePartitions } from './partition-rows.ts'
 import type { Committed } from '../polling/probe.ts'
+import type { PartitionStall } from '../progress/partition-waits.ts'
+import { GroupProgress, isRebalancing, type OffsetSample } from '../progress/progress.ts'
 import { certainGapMs } from '../rate-window.ts'
 
 /** A shorter interval between two samples never counts as a gap in the sampling. */
@@ -80,6 +82,7 @@ export interface LagSampleOptions {
   readonly keepsFewerSamples?: boolean
   /** Assigned topics that this user may not describe. Kafka leaves their offsets out without an error. */
   readonly hiddenTopics?: readonly string[]
+  readonly listed?: Pick<OffsetSample, 'state' | 'coordinatorId'>
 }
 
 const noLag: GroupLag = {
@@ -109,7 +112,10 @@ const noLag: GroupLag = {
 /** `PartitionLogs` looks up each partition's end offset, and its earlier end offsets. This one knows none of them. */
 const unknownLogs: PartitionLogs = { end: () => undefined, history: () => undefined }
 
-/** Tracks the lag of one group: the current values, the rates, and the recent samples. */
+const stableGroup = { state: 'Stable', coordinatorId: null }
+const noStalls: readonly PartitionStall[] = []
+
+/** The history of one group: its current lag, its rates, its recent samples, and the progress of its commits. */
 export class GroupLagTracker {
   readonly #group: string
   readonly #history: LiveHistory
@@ -117,6 +123,10 @@ export class GroupLagTracker {
   readonly #rates = new GroupRateMeter()
   readonly #missedPolls = new MissedPollFilter()
   #current = noLag
+  #listed: NonNullable<LagSampleOptions['listed']> = stableGroup
+  #endedStalls = noStalls
+  /** To save memory, a large cluster has none for its healthy groups. */
+  progress: GroupProgress | undefined
   #fewestUnreadPartitions = Number.POSITIVE_INFINITY
   /** When the committed offsets were last read. */
   #offsetsReadAtMs = 0
@@ -163,6 +173,45 @@ export class GroupLagTracker {
     return this.#resets.jumps
   }
 
+  /** Undefined until the offsets have been read. */
+  ensureProgress(): GroupProgress | undefined {
+    if (this.progress === undefined) this.#addProgress(this.#current.lags.list())
+    return this.progress
+  }
+
+  /** `estimate` has the group's past, up to one of its samples. */
+  beginWith(estimate: GroupProgress): void {
+    const sample = this.#toOffsetSample(this.#current.lags.list())
+    if (sample !== undefined) estimate.add({ ...sample, wasQueued: true })
+    this.progress?.beginWith(estimate)
+  }
+
+  listOpenStalls(): Stall[] {
+    return this.progress?.listStalls().map(it => ({ group: this.#group, ...it })) ?? []
+  }
+
+  /** Returns each stall once. */
+  takeEndedStalls(): Stall[] {
+    const stalls = this.#endedStalls.map(it => ({ group: this.#group, ...it }))
+    this.#endedStalls = noStalls
+    return stalls
+  }
+
+  #toOffsetSample(partitions: readonly PartitionLag[]): OffsetSample | undefined {
+    const { asOfMs: atMs, isStale, lags, reset, wasQueued } = this.#current
+    if (atMs === null || isStale) return undefined
+    const { state, coordinatorId } = this.#listed
+    return { atMs, state, coordinatorId, partitions, partitionIds: lags.partitions, isReset: reset !== null, wasQueued }
+  }
+
+  #addProgress(lags: readonly PartitionLag[]): void {
+    const sample = this.#toOffsetSample(lags)
+    if (sample === undefined) return
+    this.progress ??= new GroupProgress()
+    const ended = this.progress.add(sample)
+    if (ended.length > 0) this.#endedStalls = [...this.#endedStalls.slice(-lags.length), ...ended]
+  }
+
   /** Announces offsets that the app is about to set. Otherwise, a jump forward would look like consumption. */
   expectReset(targets: readonly PartitionOffset[]): void {
     this.#resets.expect(targets)
@@ -206,6 +255,10 @@ export class GroupLagTracker {
       reset,
     }
     const sample = this.#storeSample(groupLag, lags, options)
+    this.#listed = options.listed ?? stableGroup
+    const isWorthFollowing = !isHealthyAndRarelySampled(groupLag) || isRebalancing(this.#listed.state)
+    if (isWorthFollowing || this.progress !== undefined) this.#addProgress(lags)
+    if (!isWorthFollowing) this.progress = undefined
     return havePartitionsChanged ? undefined : sample
   }
 
@@ -277,7 +330,7 @@ export const createGroupLagTracker = (group: string, samplesMax: number): GroupL
 export const fallingBehindLagMs = 10_500
 
 /** Whether a group is rarely sampled, because it must wait for its turn, and has a small time lag. Such a group counts as healthy. */
-export function isHealthyAndRarelySampled({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
+function isHealthyAndRarelySampled({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
   const isRarelySampled = wasQueued && stepMs > closeSamplesMs
   return isRarelySampled && lagMs !== null && lagMs < fallingBehindLagMs
 }

@@ -2,7 +2,6 @@
 // A "line" is the lag of one group over time, prepared for a chart. A "stall" is a long period in which a partition had lag but no commit.
 // The history is stored in "segments", which are files that each cover one period. The most recent period, the "live history", is also
 // kept in memory, by the `GroupLagTracker` of each group.
-import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Lag } from '../../contract/lag.ts'
 import { lagLinesMax, liveHistoryMs } from '../../contract/limits.ts'
 import type { GroupLagLine, LagHistory, Stall } from '../../contract/views/groups.ts'
@@ -10,7 +9,6 @@ import type { TimeRange } from '../../contract/views/past-lag.ts'
 import { listKnownPeriods } from '../../shared/past-lag.ts'
 import type { TimelineLag } from '../../contract/views/timeline.ts'
 import type { GroupLagTracker } from '../groups/group-lag.ts'
-import { createStallTracker } from '../groups/stall-tracker.ts'
 import { HistoryFolder, type HistoryOptions } from './history-folder.ts'
 import { type LagSegments, readGroupHistory, readLines, readSamples, readStalls, readTotals } from './lag-queries.ts'
 import { createLagRecorder } from './lag-recorder.ts'
@@ -32,8 +30,6 @@ export interface LagStore {
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
   /** The stalls that overlap the range, in the order of their end. If `group` is null, the finished stalls of all groups. */
   stalls(group: string | null, range: TimeRange): Promise<Stall[]>
-  /** The partitions in which a group currently has lag and is not advancing. The map's keys come from `toPartitionKey`. */
-  currentWaits(group: string): ReadonlyMap<string, Stall>
   /** The periods that a group's stored samples cover. */
   sampledPeriods(group: string, range: TimeRange): Promise<TimeRange[]>
   /** Includes every stretch that overlaps the range. No other query returns rebuilt data. */
@@ -48,7 +44,7 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
   const folder = new HistoryFolder(options)
   // The recorder decides which samples are worth storing, and returns undefined for the others.
   const recorder = createLagRecorder()
-  const stallTracker = createStallTracker()
+  const trackers = new Map<string, GroupLagTracker>()
   // A long query calls `pause` now and then, to let other tasks run.
   const query = <T>(run: (history: LagSegments) => Promise<T>) => folder.read(segments => run({ segments, pause: options.pause }))
   const startMs = nowMs()
@@ -56,17 +52,21 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
   folder.write(startMs, segment => segment.addRestart(startMs))
   return {
     add(atMs, groups, total, removed) {
-      const endedStalls = stallTracker.add(groups, removed)
-      for (const group of removed) recorder.forget(group)
+      for (const group of removed) {
+        recorder.forget(group)
+        trackers.delete(group)
+      }
+      for (const [group, tracker] of groups) trackers.set(group, tracker)
       folder.write(atMs, segment => {
         for (const [group, tracker] of groups) {
           const sample = recorder.recordGroup(group, tracker)
           if (sample !== undefined) segment.addSample(group, sample)
+          const stalls = tracker.takeEndedStalls()
+          if (stalls.length > 0) segment.addStalls(group, stalls)
         }
         const totalSample = recorder.recordTotal(atMs, total)
         // The null group stands for the cluster's total.
         if (totalSample !== undefined) segment.addSample(null, totalSample)
-        for (const [group, stalls] of groupedBy(endedStalls, it => it.group)) segment.addStalls(group, stalls)
       })
     },
     read: (group, range) => query(history => readGroupHistory(history, group, range)),
@@ -90,10 +90,9 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
       return topGroups.flagOmittedGroups(lines)
     },
     stalls(group, range) {
-      const ongoing = group === null ? [] : stallTracker.stalls(group)
+      const ongoing = (group === null ? undefined : trackers.get(group)?.listOpenStalls()) ?? []
       return query(history => readStalls(history, { ...range, group, ongoing }))
     },
-    currentWaits: stallTracker.now,
     sampledPeriods: (group, range) => query(async history => listKnownPeriods(await readSamples(history, group, range))),
     readRebuilt: (group, range) => folder.readRebuilt(group, range),
     addRebuilt: (group, stretches) => folder.addRebuilt(group, stretches),

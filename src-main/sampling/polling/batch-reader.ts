@@ -208,6 +208,7 @@ export class BatchReader {
     const sinceMs = group.lag.offsetsRequestedAtMs
     const options: LagSampleOptions = {
       requestedAtMs,
+      listed: group,
       wasQueued: previousMs !== null && wasQueuedSince(previousMs),
       keepsFewerSamples: keepsFewerSamples(group),
       // Topics that are assigned to the group but missing from the metadata, probably because the user may not describe them.

@@ -13,6 +13,8 @@ export interface SummedSample {
   readonly totals: Totals
   /** True if any offset has advanced since the previous sample. */
   readonly hasCommitted: boolean
+  /** False if the group has no lag, or only transaction markers. */
+  readonly hasWaitingRecords: boolean
   /** False if the totals cannot be subtracted from the previous ones, as after an offset reset or a change of the partitions. */
   readonly isComparable: boolean
 }
@@ -21,17 +23,16 @@ export interface SummedSample {
 const ratesOverMs = 30_000
 /** A group that commits rarely gets its rates from this many totals, however old they are. */
 const totalsMin = 3
-/** A group without lag is idle once it has not committed for this long. */
+/** A group without waiting records is idle once it has not committed for this long. */
 const idleAfterMs = 10_000
 
 export class OffsetRates {
   /** The totals at the start of the measurement and at the commits since then, oldest first. Old ones are dropped. */
   #totals: Totals[] = []
 
-  add({ totals, hasCommitted, isComparable }: SummedSample): void {
+  add({ totals, hasCommitted, hasWaitingRecords, isComparable }: SummedSample): void {
     const measureAgeMs = (earlier: Totals | undefined) => totals.atMs - (earlier?.atMs ?? totals.atMs)
-    const hasNoLag = totals.committed === totals.end
-    const isIdle = !hasCommitted && hasNoLag && measureAgeMs(this.#totals.at(-1)) > idleAfterMs
+    const isIdle = !hasCommitted && !hasWaitingRecords && measureAgeMs(this.#totals.at(-1)) > idleAfterMs
     // Idle time would lower the rates of the next burst of records, so the measurement starts again then too.
     if (!isComparable || isIdle) this.#totals = [totals]
     else if (hasCommitted) this.#totals.push(totals)

@@ -2,8 +2,10 @@
 // A *wait* lasts from the first sample that shows lag until the next commit. A commit leaves a *backlog* if it does not cover the records
 // that were already there when the wait began. Example: at 1 s, the committed offset is 10 and the end offset is 100. At 5 s, the
 // committed offset is 60. That is a wait of 4 s, and a backlog, because offsets 60 to 99 have to wait for another commit.
+import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { closeSamplesMs } from '../offset-history.ts'
+import { isStall, minStallThresholdMs, recentWaitsMax } from './stall-rule.ts'
 import { noWaits, type PartitionProgress, type SampledWait } from './progress-rows.ts'
 
 export interface SampledPartition extends TopicPartition {
@@ -11,7 +13,11 @@ export interface SampledPartition extends TopicPartition {
   readonly offset: number
   /** Null if the end offset could not be read. */
   readonly lag: number | null
+  /** False if the lag consists only of transaction markers. By default, any lag has records. */
+  readonly isBehind?: boolean
 }
+
+export const hasWaitingRecord = ({ lag, isBehind }: SampledPartition): boolean => isBehind ?? (lag ?? 0) > 0
 
 /** The time between the previous sample and the new one. */
 export interface SampleInterval {
@@ -21,8 +27,6 @@ export interface SampleInterval {
   readonly wasQueued: boolean
 }
 
-/** Each partition keeps this many of its latest waits. */
-const waitsMax = 8
 const batchGrowthMin = 1.5
 const defaultAutoCommitIntervalMs = 5_000
 
@@ -32,6 +36,8 @@ export const restartProgress = ({ offset }: SampledPartition, previous: Partitio
   end: offset,
   isEndKnown: false,
   waitingSinceMs: null,
+  unmovedSinceMs: null,
+  unmovedUntilMs: null,
   endAtWaitStart: offset,
   endAtLastPoll: offset,
   isRecordConfirmed: false,
@@ -42,6 +48,19 @@ export const restartProgress = ({ offset }: SampledPartition, previous: Partitio
   backlogSinceMs: null,
   lastBacklogCommitMs: null,
 })
+
+export interface PartitionStall extends PartitionOffset {
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+/** Returns the time in which the offset has not moved, if that is long enough for a stall. */
+export function findStall({ topic, partition }: TopicPartition, progress: PartitionProgress): PartitionStall | undefined {
+  const { offset, unmovedSinceMs: fromMs, unmovedUntilMs: untilMs, waits } = progress
+  if (fromMs === null || untilMs === null || untilMs - fromMs < minStallThresholdMs) return undefined
+  const waitsMs = waits.map(it => it.untilMs - it.fromMs)
+  return isStall(untilMs - fromMs, waitsMs) ? { topic, partition, offset, fromMs, untilMs } : undefined
+}
 
 /** Updates `progress` with a new sample. A commit may miss up to `toleratedRecords` records without leaving a backlog. */
 export function applySampleInPlace(
@@ -75,7 +94,7 @@ function applyCommitInPlace(
 ): void {
   const { atMs } = interval
   const wait = measureWait(progress, offset - progress.offset, interval)
-  if (wait !== undefined) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
+  if (wait !== undefined) progress.waits = progress.waits.slice(-(recentWaitsMax - 1)).concat(wait)
   const wasWaiting = progress.waitingSinceMs !== null
   // A consumer that is too slow still finishes each batch, but the next one is larger.
   const isNextBatchLarger = progress.end - offset > Math.max(toleratedRecords, batchGrowthMin * (offset - progress.offset))

@@ -11,7 +11,10 @@ export interface PartitionProgress {
   isEndKnown: boolean
   /** When records began waiting at the current offset; null if there is no lag. */
   waitingSinceMs: number | null
-  /** The end offset when that wait began. */
+  /** The first and last sample in which a record waited at this offset. Unlike a wait, that outlasts rebalances and obstacles. */
+  unmovedSinceMs: number | null
+  unmovedUntilMs: number | null
+  /** The end offset when the wait began. */
   endAtWaitStart: number
   /** The end offset one auto-commit interval into that wait. A later poll would have committed. */
   endAtLastPoll: number
@@ -57,6 +60,8 @@ const column = {
   lastBacklogCommitMs: 7,
   endAtLastPoll: 8,
   flags: 9,
+  unmovedSinceMs: 10,
+  unmovedUntilMs: 11,
 } as const
 type Column = (typeof column)[keyof typeof column]
 const columnCount = Object.keys(column).length
@@ -78,8 +83,8 @@ export class ProgressRows {
     this.#rows = new PartitionRows(partitions, columnCount)
   }
 
-  get size(): number {
-    return this.#rows.partitions.length
+  get partitions(): readonly TopicPartition[] {
+    return this.#rows.partitions
   }
 
   /** `likelyRow` is the caller's guess at the partition's row. If it is right, no search is needed. */
@@ -99,6 +104,8 @@ export class ProgressRows {
     rows.set(row, column.offset, progress.offset)
     rows.set(row, column.end, progress.end)
     rows.set(row, column.waitingSinceMs, progress.waitingSinceMs)
+    rows.set(row, column.unmovedSinceMs, progress.unmovedSinceMs)
+    rows.set(row, column.unmovedUntilMs, progress.unmovedUntilMs)
     rows.set(row, column.endAtWaitStart, progress.endAtWaitStart)
     rows.set(row, column.endAtLastPoll, progress.endAtLastPoll)
     rows.set(row, column.lastCommitMs, progress.lastCommitMs)
@@ -117,6 +124,8 @@ export class ProgressRows {
       end: rows.get(row, column.end) as number,
       isEndKnown: (flags & flag.isEndKnown) !== 0,
       waitingSinceMs: rows.get(row, column.waitingSinceMs),
+      unmovedSinceMs: rows.get(row, column.unmovedSinceMs),
+      unmovedUntilMs: rows.get(row, column.unmovedUntilMs),
       endAtWaitStart: rows.get(row, column.endAtWaitStart) as number,
       endAtLastPoll: rows.get(row, column.endAtLastPoll) as number,
       isRecordConfirmed: (flags & flag.isRecordConfirmed) !== 0,

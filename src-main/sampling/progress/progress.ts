@@ -1,10 +1,20 @@
 // Tracks how a group's committed offsets move from sample to sample, to tell how long its records wait and how fast it consumes.
 // This file decides for the whole group when waits must start again: after a *gap* (a time in which the group was not observed), an offset
 // reset or a change of the group's state, and during a rebalance. `partition-waits.ts` measures the waits of each partition.
-import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
+import { comparePartitions, partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
 import { OffsetRates, type SummedSample } from './offset-rates.ts'
-import { applySampleInPlace, restartProgress, type SampledPartition, type SampleInterval } from './partition-waits.ts'
+import { recentWaitsMax } from './stall-rule.ts'
+import {
+  applySampleInPlace,
+  findStall,
+  hasWaitingRecord,
+  type PartitionStall,
+  restartProgress,
+  type SampledPartition,
+  type SampleInterval,
+} from './partition-waits.ts'
 
 export type { PartitionProgress, Wait }
 
@@ -28,12 +38,22 @@ export interface OffsetSample {
   readonly partitionIds?: readonly TopicPartition[]
 }
 
+interface Breaks {
+  /** The group was not sampled for a while. */
+  readonly isTimeGap: boolean
+  /** The waits of all partitions must start again. */
+  readonly isInterrupted: boolean
+}
+
 /** An interval between two samples is a gap if it is longer than this, and more than `gapFactor` times as long as the previous one. */
 const gapMinMs = 10_000
 const gapFactor = 3
 /** A lag of this many records is negligible, because they can still be on their way to the consumer. */
 export const negligibleLag = 10
 const noRows = new ProgressRows([])
+const noStalls: readonly PartitionStall[] = []
+/** After this long, the samples have shown even a rare commit. */
+const estimateMinAgeMs = 330_000
 
 export const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Reconciling/.test(state)
 
@@ -49,6 +69,12 @@ export class GroupProgress {
   /** The interval between the last two samples. */
   #lastIntervalMs = Number.POSITIVE_INFINITY
   #committedSum: number | undefined
+  /** Further times before which nothing is known. */
+  #boundsMs: readonly number[] | undefined
+  /** The same history, but beginning with the group's past commits. Record timestamps stand in for the end offsets of that time. */
+  estimate: GroupProgress | undefined
+  /** When the offsets were last reset. */
+  resetMs = 0
   /** The time of the first sample. */
   startedMs: number | undefined
   /** Since when the group has been sampled without a gap, at the same coordinator. */
@@ -76,17 +102,19 @@ export class GroupProgress {
     return this.#rows.find(partition)
   }
 
-  add({ partitions, partitionIds, ...sample }: OffsetSample): void {
+  /** Returns the stalls that the sample has ended. */
+  add(offsetSample: OffsetSample): readonly PartitionStall[] {
+    const { partitions, partitionIds, ...sample } = offsetSample
     const { atMs } = sample
     this.startedMs ??= atMs
     const interval: SampleInterval = { atMs, previousMs: this.#lastSample?.atMs ?? atMs, wasQueued: sample.wasQueued === true }
-    const { isInterrupted } = this.#updateGroupState(sample)
+    const breaks = this.#updateGroupState(sample)
 
     const isSorted = partitionIds !== undefined
     const sortedPartitions = isSorted ? partitions : partitions.toSorted(comparePartitions)
     const previousRows = this.#rows
     this.#rows = new ProgressRows(partitionIds ?? sortedPartitions)
-    const summary = this.#fillRows(sortedPartitions, previousRows, interval, isInterrupted)
+    const summary = this.#fillRows(sortedPartitions, previousRows, interval, breaks)
     if (summary.hasCommitted) this.commits += 1
     this.#rates.add(summary)
 
@@ -96,13 +124,70 @@ export class GroupProgress {
     // The group may recover while nobody is diagnosing it.
     const hasLagHalved = summary.isComparable && end - committed <= (this.openBacklog?.lag ?? 0) / 2
     if (hasLagHalved || sample.isReset === true) this.openBacklog = undefined
+    if (sample.isReset === true) this.resetMs = atMs
+    if (this.estimate !== undefined && this.#isOutdated(this.estimate, atMs)) this.estimate = undefined
+    this.estimate?.add(offsetSample)
+    return summary.endedStalls
   }
 
-  /** Updates the fields that describe the group as a whole. `isInterrupted` means that the waits of all partitions must start again. */
-  #updateGroupState(sample: Omit<OffsetSample, 'partitions'>): { readonly isInterrupted: boolean } {
+  /** An estimate is kept for as long as it knows of trouble that began before the samples. */
+  #isOutdated({ openStalls, openBacklog, uncommittedSinceMs }: GroupProgress, atMs: number): boolean {
+    const isAfterGap = this.watchedSinceMs === atMs
+    if (isAfterGap || atMs - this.watchedSinceMs < estimateMinAgeMs) return isAfterGap
+    const startsMs = [uncommittedSinceMs, openBacklog?.sinceMs ?? atMs, ...[...openStalls.values()].map(it => it.sinceMs)]
+    return startsMs.every(it => it > this.watchedSinceMs)
+  }
+
+  /** Takes over what the coordinator has recorded for certain: when the group has committed. `estimate` must be up to date. */
+  beginWith(estimate: GroupProgress): void {
+    this.estimate = estimate
+    if (estimate.state === this.state) this.commits = Math.max(this.commits, estimate.commits)
+    for (const partition of this.#rows.partitions) {
+      const past = estimate.of(partition)
+      if (past === undefined) continue
+      this.#rows.update(partition, it => ({
+        ...it,
+        waits: [...past.waits.filter(wait => wait.untilMs <= (this.startedMs ?? 0)), ...it.waits].slice(-recentWaitsMax),
+        lastCommitMs: it.lastCommitMs ?? past.lastCommitMs,
+        lastBacklogCommitMs: it.lastBacklogCommitMs ?? past.lastBacklogCommitMs,
+      }))
+    }
+  }
+
+  /** Moves the start of the wait at this offset, unless something has kept the group from consuming. */
+  dateWait(position: PartitionOffset, sinceMs: number): void {
+    this.#rows.update(position, it => {
+      const isWaiting = it.offset === position.offset && it.waitingSinceMs !== null && !it.wasBlocked
+      return isWaiting ? { ...it, waitingSinceMs: sinceMs } : it
+    })
+  }
+
+  /** Opens a stall that was overdue before the members left. */
+  reopenStall({ topic, partition, offset }: PartitionOffset, sinceMs: number): void {
+    this.openStalls = new Map(this.openStalls).set(partitionName(topic, partition), { offset, sinceMs, wasOverdue: true })
+  }
+
+  noteBound(atMs: number): void {
+    this.#boundsMs = [...new Set([...(this.#boundsMs ?? []), atMs])]
+  }
+
+  /** Whether trouble that shows from `sinceMs` on may have begun unseen. It takes `noticeMs` to show. */
+  isBound(sinceMs: number, noticeMs = 0): boolean {
+    const boundsMs = [this.startedMs ?? 0, this.watchedSinceMs, ...(this.#boundsMs ?? [])]
+    return boundsMs.some(it => sinceMs > it - 1 && sinceMs < it + noticeMs + 1)
+  }
+
+  listStalls(): PartitionStall[] {
+    return this.#rows.partitions.flatMap((it, row) => findStall(it, this.#rows.find(it, row) as PartitionProgress) ?? [])
+  }
+
+  /** Updates the fields that describe the group as a whole. */
+  #updateGroupState(sample: Omit<OffsetSample, 'partitions'>): Breaks {
     const previousSample = this.#lastSample
     const intervalMs = sample.atMs - (previousSample?.atMs ?? Number.NEGATIVE_INFINITY)
-    const isGap = this.#isGapBefore(sample, intervalMs)
+    const isTimeGap = this.#isTimeGap(sample, intervalMs)
+    // A new coordinator may have missed commits while it was loading. The first sample counts as a gap too.
+    const isGap = isTimeGap || previousSample?.coordinatorId !== sample.coordinatorId
     this.#lastSample = sample
     this.#lastIntervalMs = intervalMs
     if (isGap) this.watchedSinceMs = sample.atMs
@@ -111,15 +196,13 @@ export class GroupProgress {
       this.inStateSinceMs = sample.atMs
       this.commits = 0
     }
-    return { isInterrupted: startsNewState || isRebalancing(sample.state) }
+    return { isTimeGap, isInterrupted: startsNewState || isRebalancing(sample.state) }
   }
 
-  /** Whether something may have gone unobserved since the last sample. That is also true of the first sample. */
-  #isGapBefore({ coordinatorId, wasQueued }: Omit<OffsetSample, 'partitions'>, intervalMs: number): boolean {
-    const hasNewCoordinator = this.#lastSample?.coordinatorId !== coordinatorId
+  #isTimeGap({ wasQueued }: Omit<OffsetSample, 'partitions'>, intervalMs: number): boolean {
     const hasClockGoneBack = intervalMs < 0
     const isLate = wasQueued !== true && intervalMs > Math.max(gapMinMs, gapFactor * this.#lastIntervalMs)
-    return hasNewCoordinator || hasClockGoneBack || isLate
+    return hasClockGoneBack || isLate
   }
 
   /** Writes the new progress of each partition. It sums their offsets for the rates in the same pass, because there may be 100,000. */
@@ -127,12 +210,14 @@ export class GroupProgress {
     partitions: readonly SampledPartition[],
     previousRows: ProgressRows,
     interval: SampleInterval,
-    isInterrupted: boolean,
-  ): SummedSample {
+    { isInterrupted, isTimeGap }: Breaks,
+  ): SummedSample & { readonly endedStalls: readonly PartitionStall[] } {
     const totals = { atMs: interval.atMs, committed: 0, end: 0 }
     let hasCommitted = false
+    let hasWaitingRecords = false
+    let endedStalls: PartitionStall[] | undefined
     // The sums give rates only if both samples have the same partitions, all with known end offsets.
-    let isComparable = !isInterrupted && previousRows.size === partitions.length
+    let isComparable = !isInterrupted && previousRows.partitions.length === partitions.length
     for (const [row, partition] of partitions.entries()) {
       // The partition has usually been in the same row before, so the search starts there.
       const previous = previousRows.find(partition, row)
@@ -143,17 +228,28 @@ export class GroupProgress {
       hasCommitted ||= hasAdvanced
       isComparable &&= areBothEndsKnown
 
+      const isWaiting = hasWaitingRecord(partition)
+      hasWaitingRecords ||= isWaiting
+      // While the lag is unknown, a stall neither ends nor gets longer.
+      const isUnmoved = partition.offset === previous?.offset && !isTimeGap && (isWaiting || partition.lag === null)
+      const ended = previous === undefined || isUnmoved ? undefined : findStall(partition, previous)
+      if (ended !== undefined) (endedStalls ??= []).push(ended)
+      const unmoved = isUnmoved ? previous : undefined
+
       const progress = isContinuous ? previous : restartProgress(partition, previous)
+      progress.unmovedSinceMs = unmoved?.unmovedSinceMs ?? (isWaiting ? interval.atMs : null)
+      progress.unmovedUntilMs = isWaiting ? interval.atMs : (unmoved?.unmovedUntilMs ?? null)
       applySampleInPlace(progress, partition, interval, negligibleLag)
       this.#rows.write(row, progress)
       totals.committed += progress.offset
       totals.end += progress.end
     }
-    return { totals, hasCommitted, isComparable }
+    return { totals, hasCommitted, hasWaitingRecords, isComparable, endedStalls: endedStalls ?? noStalls }
   }
 
   /** Restarts the partition's wait and forgets its backlog, because the group could not have consumed from it until now. */
   restartWait(partition: TopicPartition, atMs: number): void {
+    this.estimate?.restartWait(partition, atMs)
     this.uncommittedSinceMs = atMs
     this.#rows.update(partition, it =>
       it.waitingSinceMs === null ? it : { ...it, waitingSinceMs: atMs, backlogSinceMs: null, wasBlocked: true },
@@ -162,6 +258,7 @@ export class GroupProgress {
 
   /** Notes that the committed offset is known to be followed by a record, and not only by a transaction marker. */
   confirmRecord(partition: TopicPartition): void {
+    this.estimate?.confirmRecord(partition)
     this.#rows.update(partition, it => ({ ...it, isRecordConfirmed: true }))
   }
 

@@ -46,7 +46,10 @@ function describeLifetime(finding: Finding, timeZone: string, nowMs: number): st
     const times = statesRepeats(finding) ? 'repeatedly' : `${formatCount(repeats.count)} times`
     sentences.push(`Seen ${times}${since}, most recently at ${format(repeats.lastMs)}.`)
   } else if (repeats !== undefined) sentences.push(`Seen once, at ${format(repeats.lastMs)}.`)
-  else if (sinceMs !== null) sentences.push(`${closed === undefined ? 'Since' : 'Began at'} ${format(sinceMs)}.`)
+  else if (sinceMs !== null)
+    sentences.push(
+      `${closed === undefined ? 'Since' : 'Began at'} ${format(sinceMs)}${finding.isSinceBound ? ' or earlier' : ''}.`,
+    )
   if (closed !== undefined) sentences.push(`${endings[closed.by]} at ${format(closed.atMs)}.`)
   return sentences.join(' ')
 }

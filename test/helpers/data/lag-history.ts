@@ -21,7 +21,15 @@ export function fakeTracker(
   const rows = { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })), list: () => partitions }
   const now = { asOfMs: atMs, stepMs: 1_000, lag, lags: rows, isStale: false }
   const history = { samples: [latest] }
-  return { latest, now, history, partitionCount: lags.length, listTotals: () => [latest] } as unknown as GroupLagTracker
+  return {
+    latest,
+    now,
+    history,
+    partitionCount: lags.length,
+    listTotals: () => [latest],
+    takeEndedStalls: () => [],
+    listOpenStalls: () => [],
+  } as unknown as GroupLagTracker
 }
 
 export const nameOfPartition = (index: number) => ({ topic: `orders.${Math.floor(index / 10)}`, partition: index % 10 })

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
-import { createStallTracker } from '../../../src-main/sampling/groups/stall-tracker.ts'
 
 const second = 1_000
 
@@ -14,13 +13,13 @@ const commitsEvery = (everyS: number) => (atS: number) => 5 * (atS - (atS % ever
 const quick = seconds(0, 20, commitsEvery(1))
 
 function stopsIn(samples: readonly Sample[]) {
-  const [tracker, stands] = [createGroupLagTracker('g', 10), createStallTracker()]
+  const tracker = createGroupLagTracker('g', 10)
   const ended = samples.flatMap(([atS, offset, end]) => {
     const committed = [{ topic: 'orders', partition: 4, offset, metadata: null }]
     tracker.add(atS * second, committed, { end: () => end, history: () => undefined })
-    return stands.add(new Map([['g', tracker]]))
+    return tracker.takeEndedStalls()
   })
-  return [...ended, ...stands.stalls('g')].map(it => `${it.offset}: ${it.fromMs / second}–${it.untilMs / second}`)
+  return [...ended, ...tracker.listOpenStalls()].map(it => `${it.offset}: ${it.fromMs / second}–${it.untilMs / second}`)
 }
 
 it.each<[string, readonly Sample[], readonly string[]]>([

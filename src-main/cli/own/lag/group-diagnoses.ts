@@ -89,7 +89,6 @@ export class GroupDiagnoses {
       client,
       // Only the app has a history of the lag, and knows of earlier stalls.
       lagTracker: undefined,
-      stalls: new Map(),
       nowMs: Date.now,
       signal,
     })

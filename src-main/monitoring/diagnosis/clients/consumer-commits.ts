@@ -6,7 +6,7 @@ import type { ObservedMember } from '../../../../broker-core/traffic/groups/memb
 import type { OffsetActivity } from '../../../../broker-core/traffic/groups/offsets.ts'
 import type { Count } from '../../../../broker-core/traffic/tally.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
-import { defaultStallThresholdMs } from '../groups/stalled-partitions.ts'
+import { defaultStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { clientName, identifyLibrary, isStreamsMember, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatSeconds, formatTimes } from '../wording.ts'

@@ -10,7 +10,7 @@ import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/co
 import type { Position } from '../../../../broker-core/traffic/consuming/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import { minStallThresholdMs } from '../groups/stalled-partitions.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { Harm } from '../harm.ts'
 import { clientName, isTool } from '../libraries.ts'
 import * as librarySettings from '../library-settings.ts'

@@ -7,7 +7,7 @@
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
-import type { DiagnosisScope, Diagnosis, Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { DiagnosisScope, Diagnosis, Finding, GroupDiagnosis, UnsettledGroups } from '../../../contract/views/findings.ts'
 import type { ClusterState } from '../cluster/cluster-state.ts'
 import { canExamine, diagnoseCluster, diagnoseTopic, listAllDrafts } from '../cluster/verdicts.ts'
 import { summarizeScope } from '../clients/diagnose-clients.ts'
@@ -17,9 +17,13 @@ import { EvaluationCache } from './evaluation-cache.ts'
 import { RecordInspector } from './record-inspector.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'
 import { ClusterStateCollector, type DiagnosisSources } from './cluster-state-collector.ts'
+import { GroupPasts, hasOldRecords } from './group-pasts.ts'
+import { mapConcurrently } from '../../../base/scheduling/async.ts'
+import { knownLagMs } from '../../../contract/lag.ts'
 import { GroupFindings } from './group-findings.ts'
 import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 import { watched } from '../../../base/scheduling/watch.ts'
+import { hasUnreadOffsets } from './suspect-groups.ts'
 import { ShareGroupCollector } from './share-group-collector.ts'
 import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import { type Draft, toFindingsWithClosed } from '../finding.ts'
@@ -40,6 +44,10 @@ const sampleTimeoutMs = 3_000
 /** The shorter wait while a broker is down. A killed broker delays a poll for seconds, and client activity is known without it. */
 const sampleTimeoutWhileDownMs = 750
 
+/** How many groups one request judges by their past commits. Each costs a few hundred lookups. */
+const pastGroupsMax = 20
+const concurrentPastsMax = 5
+
 /** The diagnosis of one connection, computed on demand. */
 export class ConnectionFindings {
   /** The result of the last evaluation of recent activity. */
@@ -49,6 +57,7 @@ export class ConnectionFindings {
   readonly #clusterCollector: ClusterStateCollector
   readonly #clientChecker: ClientChecker
   readonly #groupFindings: GroupFindings
+  readonly #pasts: GroupPasts | undefined
   readonly #shareGroupCollector: ShareGroupCollector | undefined
   readonly #recordInspector: RecordInspector | undefined
   readonly #recentEvaluation: EvaluationCache<Evaluation>
@@ -62,7 +71,8 @@ export class ConnectionFindings {
     this.#proxyTraffic = proxyTraffic
     this.#sources = sources
     this.#clusterCollector = new ClusterStateCollector(sources)
-    this.#groupFindings = new GroupFindings(sources.monitor, sources.nowMs)
+    this.#pasts = sources.host === undefined && sources.kind !== 'directory' ? new GroupPasts(sources.monitor) : undefined
+    this.#groupFindings = new GroupFindings(sources.monitor, sources.nowMs, this.#pasts)
     this.#shareGroupCollector = sources.host && new ShareGroupCollector(sources.host.traffic, sources.nowMs)
     this.#recordInspector =
       sources.host && sources.records && new RecordInspector(sources.records, sources.host, sources.monitor.client.env)
@@ -114,12 +124,43 @@ export class ConnectionFindings {
     return toFindingsWithClosed(drafts, cluster.nowMs)
   }
 
-  /** Diagnoses one group. Returns null if the cluster does not list it. */
-  async ofGroup(group: string): Promise<GroupDiagnosis | null> {
-    const { needsNewRound } = await this.#groupFindings.openGroup(group)
+  /** Diagnoses one group. Returns null if the cluster does not list it. A page reads the group's past in the background instead. */
+  async ofGroup(group: string, { waitsForPast = false } = {}): Promise<GroupDiagnosis | null> {
+    const needsNewRound = await this.#openGroup(group, waitsForPast)
     await this.#recentEvaluation.get({ maxAgeMs: needsNewRound ? 0 : openGroupFreshMs })
     const diagnosis = this.#groupFindings.diagnose(group)
     return diagnosis && selectForGroup(group, diagnosis, await this.#recentEvaluation.get())
+  }
+
+  /** Returns whether the last evaluation is outdated. */
+  async #openGroup(name: string, waitsForPast: boolean): Promise<boolean> {
+    const { needsNewRound } = await this.#groupFindings.openGroup(name)
+    const group = this.#sources.monitor.sampler.listed(name)
+    if (!waitsForPast || group === undefined || this.#pasts?.isNeeded(group, { undated: true }) !== true) return needsNewRound
+    await this.#pasts.read(group)
+    return true
+  }
+
+  /** Reads the past of the groups with old records, and names those that have no finding but are not known to be healthy. */
+  async listUnsettled(onlyGroup: string | undefined): Promise<UnsettledGroups> {
+    const { monitor } = this.#sources
+    if (this.#pasts === undefined) return { unconfirmed: [], unjudged: [] }
+    // The first sample does not tell the age of the waiting records.
+    await waitForFreshSample(monitor, sampleTimeoutMs)
+    const candidates = monitor.sampler.now.value.groups
+      .filter(it => (onlyGroup ?? it.group) === it.group)
+      .filter(it => hasUnreadOffsets(it.lag.now) || hasOldRecords(it.lag.now, { undated: true }))
+      .sort((one, other) => rankUrgency(one) - rankUrgency(other))
+      .map(it => it.group)
+    if (candidates.length === 0) return { unconfirmed: [], unjudged: [] }
+    const opened = candidates.slice(0, pastGroupsMax)
+    await mapConcurrently(opened, concurrentPastsMax, group => this.#openGroup(group, true))
+    await this.#recentEvaluation.get({ maxAgeMs: 0 })
+    const diagnoses = candidates.map(group => ({ group, diagnosis: this.#groupFindings.diagnose(group) }))
+    return {
+      unconfirmed: diagnoses.flatMap(it => it.diagnosis?.unconfirmed ?? []),
+      unjudged: diagnoses.filter(it => it.diagnosis?.isUnjudged).map(it => it.group),
+    }
   }
 
   lastOfGroup(group: string): GroupDiagnosis | undefined {
@@ -225,6 +266,10 @@ export class ConnectionFindings {
     })
   }
 }
+
+/** Groups with members come first, and then those that have stopped most recently. */
+const rankUrgency = ({ state, lag }: ListedSampledGroup): number =>
+  state === 'Empty' ? (knownLagMs(lag.now) ?? 0) : -(knownLagMs(lag.now) ?? 0)
 
 /** Waits for two polls, because the one in progress may have started before this call. */
 export async function waitForFreshSample({ client, sampler }: DiagnosisSources['monitor'], withinMs: number): Promise<void> {

@@ -1,19 +1,15 @@
-// Tracks the committed offsets of groups from sample to sample, to measure how long each partition has gone without a commit.
-// It also looks for obstacles that are not the group's fault: an open transaction, or a lag that consists only of transaction
-// markers. The time that a partition spends behind an obstacle does not count as a stall.
+// Looks for obstacles that are not a group's fault: an open transaction, or a lag that consists only of transaction markers. The time
+// that a partition spends behind an obstacle does not count as a stall.
 // Example: a group has had a lag of 1 for a minute. A fetch shows that this offset is a commit marker, so the group is not stuck.
-// A `GroupProgress` has one group's history. For each partition with lag, it has a "wait": the time since records began to wait at the
-// committed offset. The diagnosis reports a stall if that gets too long. Each round of the diagnosis calls `checkObstacles`, and then
-// `restartBlockedWaits`.
+// Each round of the diagnosis calls `checkObstacles`, and then `restartBlockedWaits`.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { abortAfter } from '../../../base/scheduling/abort-after.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { type GroupLag, isHealthyAndRarelySampled } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { indexByPartition } from '../groups/partition-index.ts'
-import { GroupProgress, isRebalancing } from '../../../sampling/progress/progress.ts'
+import type { GroupProgress } from '../../../sampling/progress/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
 type Sources = Pick<ConnectionMonitor, 'polling' | 'denials' | 'sampler'>
@@ -41,7 +37,6 @@ export interface CheckCost {
 export class FollowedGroups {
   readonly obstacles: GroupObstacles
   readonly #sources: Sources
-  readonly #followed = new Map<string, { readonly progress: GroupProgress; lastSample: GroupLag | undefined }>()
 
   constructor(sources: Sources, nowMs: () => number) {
     const { polling, denials, sampler } = sources
@@ -54,44 +49,6 @@ export class FollowedGroups {
       nowMs,
       fetchesMax: obstacleFetchesPerRound,
     })
-    sampler.onSample((_atMs, sampledGroups, _totalLag, removedGroups) => {
-      for (const group of removedGroups) this.#followed.delete(group)
-      for (const [group, { now: lag }] of sampledGroups) {
-        if (this.#isWorthFollowing(group, lag)) this.updateProgress(group)
-        else this.#followed.delete(group)
-      }
-    })
-  }
-
-  /** A large cluster has too many groups to follow all. Those that are healthy and not on screen are left out. */
-  #isWorthFollowing(group: string, lag: GroupLag): boolean {
-    const { sampler } = this.#sources
-    const isHealthyInLargeCluster = isHealthyAndRarelySampled(lag) && !isRebalancing(sampler.listed(group)?.state ?? '')
-    return !isHealthyInLargeCluster || sampler.onScreen.groups.has(group)
-  }
-
-  /** Adds the group's latest sample to its progress, unless it was added before or the offsets could not be read. Returns the progress. */
-  updateProgress(name: string): GroupProgress | undefined {
-    const { sampler } = this.#sources
-    const group = sampler.listed(name)
-    const lag = sampler.group(name)?.now
-    if (group === undefined || lag === undefined) return undefined
-    const followedGroup = this.#followed.get(name) ?? { progress: new GroupProgress(), lastSample: undefined }
-    this.#followed.set(name, followedGroup)
-    // The sampler creates a new object for each sample.
-    const isNewSample = lag !== followedGroup.lastSample
-    if (isNewSample && lag.asOfMs !== null && !lag.isStale)
-      followedGroup.progress.add({
-        atMs: lag.asOfMs,
-        state: group.state,
-        coordinatorId: group.coordinatorId,
-        partitions: lag.lags.list(),
-        partitionIds: lag.lags.partitions,
-        isReset: lag.reset !== null,
-        wasQueued: lag.wasQueued,
-      })
-    followedGroup.lastSample = lag
-    return followedGroup.progress
   }
 
   /** Estimates what `checkObstacles` would request for this group. */
@@ -135,7 +92,8 @@ export class FollowedGroups {
         if (hasOnlyMarkers || !hasLeader(sample, partitionLag) || isBlockedByTransaction(partitionLag, group))
           progress.restartWait(partitionLag, sample.asOfMs)
       }
-      for (const partition of this.#listRestoring(group)) this.updateProgress(group.group)?.restartWait(partition, sample.asOfMs)
+      for (const partition of this.#listRestoring(group))
+        this.#sources.sampler.group(group.group)?.progress?.restartWait(partition, sample.asOfMs)
     }
   }
 
@@ -148,7 +106,7 @@ export class FollowedGroups {
 
   /** Returns the partitions with lag. Abandoned groups are skipped, because a cluster may have thousands of them. */
   #listLagging({ group, state }: SampledGroup): LaggingPartition[] {
-    const progress = this.updateProgress(group)
+    const progress = this.#sources.sampler.group(group)?.ensureProgress()
     // An empty group that still commits is not abandoned: its consumers assign their partitions themselves.
     const isAbandoned = state === 'Empty' && progress?.commits === 0
     if (progress === undefined || isAbandoned) return []

@@ -8,11 +8,13 @@ import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { type Draft, isAdvice, plainVerdict } from '../finding.ts'
-import { examineGroup } from '../groups/diagnose-group.ts'
+import { examineHistory } from '../groups/examine-history.ts'
 import type { ShareGroupActivity } from '../groups/group-input.ts'
 import { listTrendTotals } from '../groups/trend/lag-trend.ts'
 import { isRebalancing } from '../../../sampling/progress/progress.ts'
 import type { FollowedGroups } from './followed-groups.ts'
+import { type GroupPasts, hasOldRecords, settlingMs } from './group-pasts.ts'
+import { mayBeStalled } from './possible-stall.ts'
 import { buildSampledDetail } from './sampled-detail.ts'
 
 export interface GroupExamination {
@@ -26,8 +28,9 @@ export interface GroupExamination {
 
 interface RoundInput {
   readonly sources: Pick<ConnectionMonitor, 'topicDetails' | 'sampler'>
-  /** Knows how each group's committed offsets have moved, and which obstacles, such as open transactions, are holding it back. */
   readonly followed: FollowedGroups
+  /** Undefined if the brokers' own observations cover the time before the first sample. */
+  readonly pasts: GroupPasts | undefined
   /** The sampler's result for the whole cluster, from the start of the round. */
   readonly sample: ClusterSample
   /** The requests of the clients, if they can be observed. */
@@ -73,7 +76,7 @@ export class GroupExaminer {
   }
 
   #examineAnew(group: SampledGroup): GroupExamination {
-    const { sources, followed, sample, activity, shareGroups, retentionMs } = this.#input
+    const { sources, followed, pasts, sample, activity, shareGroups, retentionMs } = this.#input
     const { sampler } = sources
     const { group: name, type, protocolType, coordinatorId, topics, error } = group
 
@@ -81,7 +84,8 @@ export class GroupExaminer {
     if (error !== null) return createUnknownResult(sample, `Its offsets could not be read: ${error}`)
     const hasLastPollFailed = sample.failure !== null || lagTracker?.now.isStale === true
     if (hasLastPollFailed) return createUnknownResult(sample, 'Its coordinator is not responding.')
-    if (lagTracker === undefined || lagTracker.now.asOfMs === null) return createUnknownResult(sample, notCheckedText)
+    const progress = lagTracker?.ensureProgress()
+    if (lagTracker === undefined || progress === undefined) return createUnknownResult(sample, notCheckedText)
 
     const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : sampler.description(name)
     // A stable group always has members, so a description without any is outdated.
@@ -93,9 +97,9 @@ export class GroupExaminer {
     const summary = { group: name, state, type, protocolType, coordinatorId, topics, error }
     const { obstacles } = followed
     const { lags } = lagTracker.now
-    return examineGroup({
+    const input: Parameters<typeof examineHistory>[0] = {
       detail: buildSampledDetail(sources, summary, lagTracker, description.members),
-      progress: followed.updateProgress(name),
+      progress,
       totals: listTrendTotals(lagTracker),
       clientActivity: activity,
       cumulativeActivity: this.#input.cumulativeActivity,
@@ -108,7 +112,17 @@ export class GroupExaminer {
       hasRecordsFrom: committed => !hasOnlyMarkers(lags.find(committed)) && obstacles.hasRecordsFrom(committed),
       retentionMs,
       cleanupPolicy: topic => sources.topicDetails.config(topic, 'cleanup.policy'),
-    })
+    }
+    const pastTotals = pasts?.findTotals(progress)
+    const examination = examineHistory(input, pastTotals)
+    const { diagnosis } = examination
+    if (pasts === undefined || diagnosis.findings.length > 0 || diagnosis.unconfirmed !== undefined) return examination
+    const knownProgress = (pastTotals && progress.estimate) ?? progress
+    const isSettled = pastTotals !== undefined || sample.asOfMs - progress.watchedSinceMs >= settlingMs
+    const mayBeSlow =
+      !isSettled && state !== 'Empty' && diagnosis.verdict.tone !== 'good' && hasOldRecords(lagTracker.now, { undated: true })
+    const isUnjudged = mayBeSlow || mayBeStalled(group, lagTracker.now, knownProgress)
+    return isUnjudged ? { ...examination, diagnosis: { ...diagnosis, isUnjudged } } : examination
   }
 }
 
@@ -145,5 +159,6 @@ const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = 
     standing: [],
     readPerSecond: null,
     writtenPerSecond: null,
+    isUnjudged: true,
   },
 })

@@ -16,6 +16,7 @@ import type { Draft } from '../finding.ts'
 import type { ShareGroupActivity } from '../groups/group-input.ts'
 import { FollowedGroups } from './followed-groups.ts'
 import { type GroupExamination, GroupExaminer } from './group-examiner.ts'
+import type { GroupPasts } from './group-pasts.ts'
 import { selectWithinBudget } from './obstacle-budget.ts'
 import { isTroubled } from './share-group-collector.ts'
 import { findGroupsWithMemberIssues, mayHaveFindings } from './suspect-groups.ts'
@@ -51,15 +52,16 @@ const nextPollTimeoutMs = 3_000
 
 export class GroupFindings {
   readonly #sources: Sources
-  /** Remembers each group's obstacles between rounds, and its progress: how its committed offsets have moved from sample to sample. */
   readonly #followed: FollowedGroups
+  readonly #pasts: GroupPasts | undefined
   #lastResults = new Map<string, SuspectResult>()
   /** The examiner of the latest round. */
   #examiner: GroupExaminer | undefined
   #roundCount = 0
   #uncheckedCount = 0
 
-  constructor(sources: Sources, nowMs: () => number) {
+  constructor(sources: Sources, nowMs: () => number, pasts?: GroupPasts) {
+    this.#pasts = pasts
     this.#sources = sources
     this.#followed = new FollowedGroups(sources, nowMs)
   }
@@ -81,9 +83,15 @@ export class GroupFindings {
     const plan = this.#isLargeCluster
       ? await this.#planForLargeCluster(withMemberIssues)
       : await this.#planForSmallCluster(withMemberIssues)
+    // A large cluster has no budget for this, except for the groups whose page is open.
+    const { onScreen } = this.#sources.sampler
+    this.#pasts?.readInBackground(
+      this.#isLargeCluster ? plan.suspects.filter(it => onScreen.groups.isOpen(it.group)) : plan.suspects,
+    )
     this.#examiner = new GroupExaminer({
       sources: this.#sources,
       followed: this.#followed,
+      pasts: this.#pasts,
       sample: plan.sample,
       activity,
       cumulativeActivity,
@@ -178,7 +186,7 @@ export class GroupFindings {
     const result = examiner.examine(suspect)
     const examination = result.isUnknown ? { ...result, drafts: this.#lastResults.get(suspect.group)?.drafts ?? [] } : result
     if (!this.#isLargeCluster || examination.drafts.length > 0) return { ...examination, isChecked: true }
-    const progress = this.#followed.updateProgress(suspect.group)
+    const progress = sampler.group(suspect.group)?.ensureProgress()
     const unprovenProblem = findUnprovenProblem(sampler, suspect, { progress, asOfMs: examiner.asOfMs })
     if (unprovenProblem !== undefined) requestProof(sampler, suspect.group, unprovenProblem)
     return { ...examination, isChecked: unprovenProblem === undefined }

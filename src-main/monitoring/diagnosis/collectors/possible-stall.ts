@@ -4,7 +4,7 @@ import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/grou
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import type { GroupProgress, PartitionProgress } from '../../../sampling/progress/progress.ts'
-import { defaultStallThresholdMs, minStallThresholdMs } from '../groups/stalled-partitions.ts'
+import { defaultStallThresholdMs, minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 
 /** Whether one of the group's partitions has old records and no recent commit, but has not reached the stall threshold yet. */
 export function mayBeStalled(

@@ -16,7 +16,7 @@ import { hasDefaultClientId, parseStreamsClientId } from '../../applications/cli
 import { rowsOfClient, rowsOfGroup } from '../clients/client-context.ts'
 import { getActivityIndex } from '../groups/activity-index.ts'
 import { indexByPartition } from '../groups/partition-index.ts'
-import { minStallThresholdMs } from '../groups/stalled-partitions.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { clientName, isStreamsMember, isTool } from '../libraries.ts'
 import {
   type ClientEvidence,

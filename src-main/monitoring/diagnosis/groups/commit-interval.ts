@@ -5,22 +5,17 @@
 import type { CommitActivity } from '../../../../broker-core/traffic/groups/commits.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import type { Wait } from '../../../sampling/progress/progress.ts'
+import { type CommitInterval, knownIntervalCommitsMin } from '../../../sampling/progress/stall-rule.ts'
 import type { MemberActivity } from './activity-index.ts'
 import type { PartitionState } from './partition-state.ts'
 
 /** Whoever commits the offsets of some partitions: a member, or a consumer outside the group. */
-export interface Committer {
+export interface Committer extends CommitInterval {
   readonly partitions: readonly PartitionState[]
-  /** The longest time that records have recently waited for a commit; null if no commit was seen. */
-  readonly commitIntervalMs: number | null
-  /** Whether enough commits were seen to tell when one is overdue. */
-  readonly isCommitIntervalKnown: boolean
   /** The longest time that records waited for the last commit of their partition. */
   readonly lastCommitIntervalMs: number
 }
 
-/** A commit interval counts as known after this many commits. */
-const knownAfterCommits = 3
 /** A commit within this time of a rebalance is probably caused by it, and says nothing about the commit interval. */
 const nearRebalanceMs = 4_000
 
@@ -35,7 +30,7 @@ export function buildCommitter(
   { rebalances = [] }: GroupInput,
 ): Committer {
   const fromSamples = summarizePartitionWaits(partitions, rebalances)
-  const hasEnoughSamples = fromSamples.count >= knownAfterCommits
+  const hasEnoughSamples = fromSamples.count >= knownIntervalCommitsMin
   const commitRequests = activity?.commits
   const pausesBetweenRequests = hasEnoughSamples || commitRequests === undefined ? [] : listCommitPauses(commitRequests)
   const fromRequests = summarizeWaits(pausesBetweenRequests, rebalances)
@@ -43,7 +38,7 @@ export function buildCommitter(
   return {
     partitions,
     commitIntervalMs: commitCount === 0 ? null : Math.max(fromSamples.longestMs, fromRequests.longestMs),
-    isCommitIntervalKnown: commitCount >= knownAfterCommits,
+    isCommitIntervalKnown: commitCount >= knownIntervalCommitsMin,
     lastCommitIntervalMs: fromSamples.lastMs,
   }
 }

@@ -57,6 +57,16 @@ export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
     readonly records?: readonly PartitionPosition[]
   }
 
+/** Dates a finding. The local brokers' observations reach back before the first sample. */
+export const dateFrom = (
+  { progress, clientActivity }: GroupDiagnosisContext,
+  sinceMs: number,
+  noticeMs?: number,
+): Pick<DraftContent, 'sinceMs' | 'isSinceBound'> => ({
+  sinceMs,
+  ...(clientActivity === undefined && progress.isBound(sinceMs, noticeMs) && { isSinceBound: true }),
+})
+
 /** Findings are sent to the UI every second, and a group may consume every topic. */
 const listedMax = 100
 

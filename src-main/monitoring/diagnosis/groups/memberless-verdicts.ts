@@ -10,7 +10,7 @@ import { commitsWithoutMembers, mayBeBetweenCommits } from './missing-consumers.
 import { describeBacklog } from './lag-text.ts'
 import { findLastCommitMs } from './partition-state.ts'
 import type { GroupDiagnosisContext } from './group-context.ts'
-import { minStallThresholdMs as recentCommitMs } from './stalled-partitions.ts'
+import { minStallThresholdMs as recentCommitMs } from '../../../sampling/progress/stall-rule.ts'
 import { plainVerdict } from '../finding.ts'
 import { asSentence } from '../wording.ts'
 import { formatWaiting, formatRecordRate } from './group-draft.ts'

@@ -8,7 +8,8 @@ import { distinct, formatSeconds, nameOrCount } from '../wording.ts'
 import type { GroupDiagnosisContext, MemberActivity, MemberContext } from './group-context.ts'
 import { formatWaiting } from './group-draft.ts'
 import { findLastCommitMs, findLongestStallMs, type PartitionState } from './partition-state.ts'
-import { describeStalls, minStallThresholdMs } from './stalled-partitions.ts'
+import { describeStalls } from './stalled-partitions.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 
 /** These libraries fetch a partition again only when the application has taken its previous records. */
 const fetchesOnDemand = new Set<string | undefined>(['Java', 'kafkajs', 'kafka-python'])

@@ -5,13 +5,13 @@
 // The local cluster's brokers see such a consumer directly. On a remote cluster, it only shows in the committed offsets that we poll.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from '../../../sampling/progress/progress.ts'
-import type { PartitionState } from './partition-state.ts'
+import { findLongestStallMs, type PartitionState } from './partition-state.ts'
 import type { GroupDiagnosisContext, ContextWithTrend } from './group-context.ts'
-import { overdueAfterMs, overdueForIntervalMs, minStallThresholdMs } from './stalled-partitions.ts'
+import { overdueAfterMs, overdueForIntervalMs, minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { describeGroupSuspects } from '../suspects/select-suspects.ts'
 import type { Draft } from '../finding.ts'
 import { asSentence, nameOrCount, distinct } from '../wording.ts'
-import { groupDraft, formatWaiting } from './group-draft.ts'
+import { dateFrom, groupDraft, formatWaiting } from './group-draft.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { describeBacklog } from './lag-text.ts'
 
@@ -86,6 +86,7 @@ function describeStopped(context: ContextWithTrend): Draft {
     id: 'group-stopped',
     sentence: `${name} ${consumerText}, but records ${areRecordsArriving ? 'keep arriving' : 'have arrived recently'}.`,
     evidence: describeBacklog(context),
+    ...dateFrom(context, context.nowMs - findLongestStallMs(context.partitions)),
     cure: hasStandaloneConsumer
       ? 'Its consumer is still connected. Check whether the job is blocked, or its checkpoints are failing.'
       : ['Start its consumers, or delete the group if it is no longer needed.', ...suspects].join('\n'),

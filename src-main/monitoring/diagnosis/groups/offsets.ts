@@ -6,7 +6,7 @@ import { formatTimeLag } from '../../../shared/wording/lag-text.ts'
 import { knownLagMs, toLag } from '../../../contract/lag.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { GroupDiagnosisContext } from './group-context.ts'
-import { minStallThresholdMs } from './stalled-partitions.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import type { Draft } from '../finding.ts'
 import { groupDraft } from './group-draft.ts'
 

@@ -3,7 +3,7 @@
 // Example: an instance crashes and restarts every minute, while the others keep running. That gives "billing keeps rebalancing."
 import type { Rebalance } from './group-input.ts'
 import type { GroupDiagnosisContext, MemberContext } from './group-context.ts'
-import { minStallThresholdMs } from './stalled-partitions.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import type { Draft } from '../finding.ts'
 import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
 import { groupDraft } from './group-draft.ts'

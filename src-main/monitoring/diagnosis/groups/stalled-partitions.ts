@@ -6,7 +6,12 @@ import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { identifyLibrary } from '../libraries.ts'
 import { findHighestLag, findLastCommitMs, sortByHighestLag, type PartitionState } from './partition-state.ts'
-import type { Committer } from './commit-interval.ts'
+import {
+  commitMarginMs,
+  defaultStallThresholdMs,
+  minStallThresholdMs,
+  overdueAfterMs,
+} from '../../../sampling/progress/stall-rule.ts'
 import type { MemberContext, GroupDiagnosisContext } from './group-context.ts'
 import {
   defaultMaxPollIntervalMs,
@@ -19,13 +24,9 @@ import { isRebalancing } from '../../../sampling/progress/progress.ts'
 import { describeGroupSuspects } from '../suspects/select-suspects.ts'
 import type { Draft } from '../finding.ts'
 import { distinct, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
-import { groupDraft, formatWaiting, toPartitionPosition, formatPosition } from './group-draft.ts'
+import { dateFrom, groupDraft, formatWaiting, toPartitionPosition, formatPosition } from './group-draft.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
-/** Most clients commit every 5 s, so a shorter pause means nothing. */
-export const minStallThresholdMs = 15_000
-/** Until a member's commit interval is known, allow for applications that commit only every minute or two. */
-export const defaultStallThresholdMs = 150_000
 /** A member that has also stopped fetching is reported sooner. */
 const idleStallThresholdMs = 30_000
 /** Offsets cannot tell a paused partition from one that is waiting for a neighbour's long turn, so that excuse has to end somewhere. */
@@ -34,18 +35,6 @@ const turnWaitMaxMs = 900_000
 const refetchesMin = 4
 /** A list of positions shows at most this many of them. */
 const formattedPositionsMax = 4
-/** A commit is overdue after two commit intervals plus this margin. */
-const commitMarginMs = 5_000
-
-/** How long records may wait for a consumer with this commit interval, before their commit is overdue. */
-export const overdueForIntervalMs = (commitIntervalMs: number | null): number =>
-  Math.max(minStallThresholdMs, 2 * (commitIntervalMs ?? 0) + commitMarginMs)
-
-/** How long records may wait before their commit is overdue. It is longer while the commit interval is only a first estimate. */
-export function overdueAfterMs({ commitIntervalMs, isCommitIntervalKnown }: Committer): number {
-  const limitMs = overdueForIntervalMs(commitIntervalMs)
-  return isCommitIntervalKnown ? limitMs : Math.max(defaultStallThresholdMs, limitMs)
-}
 
 /** The shorter limit for a member that has also stopped fetching. */
 function idleOverdueAfterMs(member: MemberContext): number {
@@ -179,6 +168,7 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
   // The finding is about all of these partitions, so it reports the shortest stall.
   const stalledMs = stalled.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
   const sinceMs = context.nowMs - stalledMs
+  const start = dateFrom(context, sinceMs)
   const names = stalled.map(it => it.name)
   const positions = stalled.map(toPartitionPosition)
   const ownerIds = new Set(stalled.map(it => it.memberId))
@@ -200,7 +190,7 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
       harmless: `This is harmless if the application has paused consumption${culprit?.isCommitIntervalKnown === false ? ', or commits rarely' : ''}.`,
       sentence: `${context.name} is stuck on ${nameOrCount(names, 'partition')}.`,
       evidence: joinSentences(
-        `${progress}${fromMembers} for ${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
+        `${progress}${fromMembers} for ${start.isSinceBound ? 'at least ' : ''}${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
         culprit && describeLiveness(context, culprit, stalledMs),
         rebalances.length > 0 && `The stall has outlasted ${plural(rebalances.length, 'rebalance')}.`,
         context.members.length === 0 && 'The group has no members at the moment.',
@@ -209,7 +199,7 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
       cure: isEvictionLikely
         ? "If the application's log shows a poll timeout, lower max.poll.records or raise max.poll.interval.ms. Otherwise, look for a crash."
         : `Check what the application is doing with ${formatPositions(positions)}. It may have processed more than it has committed.\n${suspects}`,
-      sinceMs,
+      ...start,
       members,
       // A batch that takes too long is not the fault of its first record.
       ...(isEvictionLikely ? { topics: distinct(stalled.map(it => it.topic)) } : { records: positions }),

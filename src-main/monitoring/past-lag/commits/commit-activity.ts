@@ -1,11 +1,12 @@
 // Tells from the times of a group's commits what it was doing. They are the coordinator's, so no producer's timestamp is involved.
 import type { CommitPeriod, TimeRange } from '../../../contract/views/past-lag.ts'
-import { defaultStallThresholdMs, minStallThresholdMs } from '../../../sampling/groups/stall-tracker.ts'
+import { defaultStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { intersectPeriods, subtractPeriods } from '../periods.ts'
 import type { CommitStep } from './group-past.ts'
 
 /** A pause is silence if it lasts this many commit intervals. */
 const silenceFactor = 2.5
+const silenceMinMs = 10_000
 /** What remains between the holes of a compacted log says nothing. */
 const periodMinMs = 2_000
 
@@ -27,7 +28,7 @@ export function listCommitActivity(partitions: readonly (readonly CommitStep[])[
     }
   }
   const usualIntervalMs = sortNumbers(intervalsMs)[intervalsMs.length >> 1] ?? 0
-  const pauseMaxMs = Math.min(defaultStallThresholdMs, Math.max(minStallThresholdMs, silenceFactor * usualIntervalMs))
+  const pauseMaxMs = Math.min(defaultStallThresholdMs, Math.max(silenceMinMs, silenceFactor * usualIntervalMs))
   const nowMs = known.at(-1)?.toMs ?? -Infinity
   const advanced = joinCommits(sortNumbers(advancing), pauseMaxMs, nowMs)
   const committing = joinCommits(sortNumbers(all), pauseMaxMs, nowMs)

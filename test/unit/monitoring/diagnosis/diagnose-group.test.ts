@@ -143,7 +143,7 @@ describe('two samples', () => {
     const input = two(600, [[7, 8, 'a']])
     expect(diagnoseGroup(input).findings).toEqual([])
     expect(said({ ...input, hasRecordsFrom: () => true })).toMatch(
-      /^member-stuck: g is stuck on t-0\. No commits from a for 10 min/,
+      /^member-stuck: g is stuck on t-0\. No commits from a for at least 10 min/,
     )
   })
 

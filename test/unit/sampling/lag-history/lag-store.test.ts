@@ -60,7 +60,6 @@ describe('the lag history', () => {
     const store = await createHistoryFolder().open(noon)
     store.poll(noon, { g: [4] })
     store.add(noon + 1_000, new Map(), toLag(0), ['g'])
-    expect(store.currentWaits('g').size).toBe(0)
     store.poll(noon + 20_000, { g: [0] })
     expect(await store.lines(always)).toMatchObject([{ atMs: [noon, noon + 1, noon + 20_000], lags: [4, null, 0] }])
   })
@@ -134,15 +133,19 @@ describe('limits', () => {
 
   it("cut a list of stalls visibly, and never because of another group's stalls", async () => {
     const store = await createHistoryFolder().open(noon)
-    const poll = (atMs: number, group: string, partitions: number, offset: number) =>
-      store.poll(atMs, { [group]: fakeTracker(atMs, count(partitions).fill(1), { offset }) })
     for (const [group, partitions, startMs] of [
       ['quiet', 1, noon],
       ['noisy', 1_200, noon + 4 * hourMs],
     ] as const) {
-      poll(startMs, group, partitions, 7)
-      poll(startMs + 3 * hourMs, group, partitions, 7)
-      poll(startMs + 3 * hourMs + 1_000, group, partitions, 8)
+      const tracker = createGroupLagTracker(group, 10)
+      const poll = (atMs: number, offset: number) => {
+        const committed = count(partitions).map(index => ({ ...nameOfPartition(index), offset, metadata: null }))
+        tracker.add(atMs, committed, { end: () => offset + 1, history: () => undefined }, { wasQueued: true })
+        store.poll(atMs, { [group]: tracker })
+      }
+      poll(startMs, 7)
+      poll(startMs + 3 * hourMs, 7)
+      poll(startMs + 3 * hourMs + 1_000, 8)
     }
     await store.settled()
     const stall = { group: 'quiet', ...nameOfPartition(0), offset: 7, fromMs: noon, untilMs: noon + 3 * hourMs }

@@ -14,7 +14,7 @@ import { describeLag, formatRecordRate } from '../group-draft.ts'
 import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from '../lag-text.ts'
 import { findLongestStallMs } from '../partition-state.ts'
 import { negligibleLag } from '../../../../sampling/progress/progress.ts'
-import { minStallThresholdMs } from '../stalled-partitions.ts'
+import { minStallThresholdMs } from '../../../../sampling/progress/stall-rule.ts'
 
 /** A lag of fewer records than are produced in this time is normal. */
 const normalLagSeconds = 5

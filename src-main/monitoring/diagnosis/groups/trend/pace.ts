@@ -10,12 +10,12 @@ import { checkUnassigned } from '../missing-consumers.ts'
 import { describeBacklog, describeUnknownLag, hasUnknownLag } from '../lag-text.ts'
 import { type GroupProgress, isNotReady, isRebalancing } from '../../../../sampling/progress/progress.ts'
 import type { ContextWithTrend, GroupDiagnosisContext } from '../group-context.ts'
-import { defaultStallThresholdMs, minStallThresholdMs, overdueForIntervalMs } from '../stalled-partitions.ts'
+import { defaultStallThresholdMs, minStallThresholdMs, overdueForIntervalMs } from '../../../../sampling/progress/stall-rule.ts'
 import { findLastCommitMs, findLongestStallMs } from '../partition-state.ts'
 import { isAwaitingCommit, isClearlyFaster } from './lag-trend.ts'
 import { type Draft, plainVerdict } from '../../finding.ts'
 import { asSentence, formatSeconds, nameOrCount } from '../../wording.ts'
-import { describeLag, groupDraft, formatWaiting } from '../group-draft.ts'
+import { dateFrom, describeLag, groupDraft, formatWaiting } from '../group-draft.ts'
 import { explainSlowness } from '../slowness.ts'
 import { judgeCommitPause } from '../commit-pause.ts'
 import { judgeNoConsumers, judgeStandaloneConsumer } from '../memberless-verdicts.ts'
@@ -163,7 +163,8 @@ export function checkLag(context: ContextWithTrend): Draft[] {
     groupDraft(context, {
       id: 'group-behind',
       harmless: 'This is harmless during a temporary peak.',
-      sinceMs: progress.openBacklog.sinceMs,
+      // A backlog shows only with the first commit that leaves it.
+      ...dateFrom(context, progress.openBacklog.sinceMs, minStallThresholdMs),
       ...slowness,
     }),
   ]
