@@ -128,6 +128,7 @@ const ownNames = [
   'ts',
   'time',
   'timemillis',
+  'timeunixnano',
   'asctime',
   'datetime',
   '$date',
@@ -161,6 +162,11 @@ function findInField({ name, value }: Field, fields: readonly Field[], options: 
     : { ...found, note }
 }
 
+/** Only its name tells a Unix timestamp from an id. In milliseconds, only its length tells it from a duration. */
+const isUnixTime = ({ name, value }: Field): boolean =>
+  (/(?:[tT]ime(?:stamp)?|_at|At|_ts|Second|^created|^updated)$/.test(name) && /^\d{9}[\d.]*$/.test(value)) ||
+  (/(?:Ms|Millis|_ms|_millis)$/.test(name) && /^\d{13}$/.test(value))
+
 /** Prefers a time that precedes all fields, then the log's own timestamp field, and then the first time anywhere. */
 export function findTimeInLine(pasted: string, options: TimeParseOptions): Found {
   const line = pasted.replaceAll(/\s+/g, ' ').trim()
@@ -168,10 +174,7 @@ export function findTimeInLine(pasted: string, options: TimeParseOptions): Found
   const head = removeDecoration(line.slice(0, fields[0]?.index))
   if (dateAndClock.test(head) || clockAfterLevel.test(head)) return findInText(removeDecoration(line))
   const ownField = findOwnField(fields)
-  const others = fields.filter(
-    ({ name, value }) =>
-      dateAndClock.test(value) || (/(?:[tT]ime(?:stamp)?|_at|At|_ts|Second)$/.test(name) && /^\d{9}[\d.]*$/.test(value)),
-  )
+  const others = fields.filter(it => dateAndClock.test(it.value) || isUnixTime(it))
   for (const field of ownField === undefined ? others : [ownField, ...others]) {
     const found = findInField(field, fields, options)
     if (found !== undefined) return found
