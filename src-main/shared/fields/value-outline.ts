@@ -101,7 +101,8 @@ const tellingName =
 const headlineNames = {
   level: /^(?:log )?(?:level(?: ?name)?|severity(?: text)?)$/,
   message: /^(?:message|msg)$/,
-  status: /\b(?:status(?: code)?|state|result|outcome)$/,
+  outcome: /\b(?:outcome|conclusion)$|^success$/,
+  status: /\b(?:status(?: code)?|state|result)$/,
   type: /\b(?:event(?: name| code)?|action)$|^(?:(?:event|message|detail) )?type$/,
   reason: /\b(?:reason|error)$/,
 }

@@ -38,6 +38,21 @@ describe('a row of several topics', () => {
     ],
     ['change', { before: { no: 'ORD-1', step: 'a' }, after: { no: 'ORD-1', step: 'b' }, op: 'u' }, ['u', 'b', 'ORD-1']],
     ['level and message', createLog('WARN', 'ORD-1 is late'), ['WARN', 'ORD-1 is late']],
+    [
+      'outcome, which says more than a finished action',
+      { action: 'completed', run: { branch: 'ORD-1', status: 'completed', conclusion: 'failure' } },
+      ['failure', 'ORD-1', 'completed'],
+    ],
+    [
+      'deeply nested status, if that is beside the match',
+      { live: 'false', batch: { items: [{ item: { card: { type: 'visa' }, order: 'ORD-1', status: 'REFUSED' } }] } },
+      ['REFUSED', 'ORD-1'],
+    ],
+    [
+      'own fields, not the status of a part',
+      { order: 'ORD-1', template: 'thanks', batch: { items: [{ item: { status: 'REFUSED' } }] } },
+      ['thanks', 'ORD-1'],
+    ],
     ['first other field', { order: 'ORD-1', template: 'thanks', address: { state: 'TX' } }, ['thanks', 'ORD-1']],
   ])('leads with its %s, and then the match', (_, value, texts) => {
     expect(listTexts(value)?.slice(0, texts.length)).toEqual(texts)

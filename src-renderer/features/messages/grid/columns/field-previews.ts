@@ -30,10 +30,22 @@ const headlineLevelMax = 2
 const isHeadline = (row: RecordRow, { headline, level }: RowField): boolean =>
   isLogPart(headline) || (row.topic !== undefined && headline !== undefined && level <= headlineLevelMax)
 
-/** Between 0 and 1: a log's level and message, and then the outer headlines before the nested ones. */
+/** Between 0 and 1: a log's level and message, an outcome, and then the outer headlines before the nested ones. */
 function rankHeadline({ headline, level }: RowField): number {
   const index = headlines.findIndex(it => it === headline)
-  return (index + (isLogPart(headline) ? 0 : level * headlines.length)) / (headlines.length * (headlineLevelMax + 1))
+  const depth = isLogPart(headline) || headline === 'outcome' ? 0 : level
+  return (index + depth * headlines.length) / (headlines.length * (headlineLevelMax + 1))
+}
+
+/** A headline beside the match describes what the user is looking for, however deeply both are nested. */
+function raiseNeighbours(fields: readonly RowField[], highlight: RegExp | null): RowField[] {
+  const getParent = ({ steps }: RowField) => steps.slice(0, -1).join('.')
+  const parents = new Set(fields.filter(field => matches(field.text, highlight)).map(getParent))
+  return fields.map(field =>
+    field.headline !== undefined && field.level > headlineLevelMax && parents.has(getParent(field))
+      ? { ...field, level: headlineLevelMax }
+      : field,
+  )
 }
 
 /** The search's matches come first. A constant ranks between the times and the opaque ids. */
@@ -77,7 +89,7 @@ export function listValuePreview(row: RecordRow, options: PreviewOptions, highli
     return !isNew && !isMatch(field, highlight)
   }
   const isInSet = row.topic !== undefined
-  const listed = isInSet ? [...remaining, ...listOuterType(row, value, options)] : remaining
+  const listed = isInSet ? [...raiseNeighbours(remaining, highlight), ...listOuterType(row, value, options)] : remaining
   const sorted = sortFields(row, listed, options.constants, isInSet ? null : highlight)
   const repeats = sorted.filter(isRepeat)
   const ranked = [...sorted.filter(field => !repeats.includes(field)), ...repeats]
