@@ -130,8 +130,14 @@ export interface FieldStats {
   /** Which of the requested records were actually read. */
   readonly coverage: Coverage
   readonly tookMs: number
-  /** Internal. Set in the last item of a planned request. */
+  /**
+   * Set in the last item of a planned request.
+   * @internal
+   */
   readonly plan?: PlanReport
-  /** Internal. Set while a request with `measuresSize` is running. */
+  /**
+   * Set while a request with `measuresSize` is running.
+   * @internal
+   */
   readonly size?: ScanSize
 }
