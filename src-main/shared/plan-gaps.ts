@@ -13,8 +13,10 @@ const namedTopicsMax = 8
 const formatSize = ({ records, bytes }: LeftOut, noun: string): string =>
   `up to ${plural(records, noun)}${bytes === null ? '' : ` (about ${formatBytes(bytes)})`}`
 
+/** Does not start with a topic's name, which a sentence would capitalize. */
 export function describePartialTopics(partial: LeftOut): string {
-  const subject = `${formatList(partial.topics, namedTopicsMax)} ${partial.topics.length === 1 ? 'was' : 'were'}`
+  const names = formatList(partial.topics, namedTopicsMax)
+  const subject = partial.topics.length === 1 ? `the topic ${names} was` : `the topics ${names} were`
   return `${subject} searched only in part, which leaves out ${formatSize(partial, 'record')}`
 }
 

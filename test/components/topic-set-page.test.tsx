@@ -77,7 +77,7 @@ it('names the topics that it has read in part, and adds the matches of the rest 
   expect(bridge.inputs('topicSet.scan')).toMatchObject([{ plan: {}, origin: { topic: 'orders', partition: 0, offset: 3 } }])
   bridge.emit('topicSet.scan', { kind: 'hits', rows: [match] })
   bridge.emit('topicSet.scan', plannedEnd)
-  await screen.findByText(/^clicks was searched only in part, which leaves out up to 5,000 records \(about 1/)
+  await screen.findByText(/^The topic clicks was searched only in part, which leaves out up to 5,000 records \(about 1/)
   expect(screen.queryByRole('button', { name: 'Search newer records' })).toBeNull()
   await user.click(screen.getByRole('button', { name: 'Search the rest' }))
   await waitFor(() => expect(bridge.inputs('topicSet.scan')[1]).toMatchObject({ ranges: [rest], plan: { extent: 'range' } }))

@@ -70,7 +70,9 @@ describe.each(['its own process', 'the app'])('in %s', route => {
   it('browse reads a large topic around the match in a small one, and says what it has left out', async () => {
     const { status, stdout, stderr } = await run('browse --all-topics --query O-100-A --max-download 400kB --json')
     expect([status, stdout.match(/(?<="topic":")\w+/g)]).toEqual([0, ['clicks', 'orders']])
-    expect(stderr).toMatch(/^Note: clicks was searched only in part.*\n\{"coverage".*\nNote: to read the rest, leave out/)
+    expect(stderr).toMatch(
+      /^Note: the topic clicks was searched only in part.*\n\{"coverage".*\nNote: to read the rest, leave out/,
+    )
     expect(await run('browse --all-topics --query O-100-A')).toMatchObject({ stderr: '' })
   })
 
@@ -87,6 +89,11 @@ describe.each(['its own process', 'the app'])('in %s', route => {
     expect(JSON.parse(stdout)).toMatchObject({ coverage: { gaps: [{ reason: 'limit' }] } })
     expect(JSON.parse(stdout)).not.toHaveProperty('plan')
     expect(stderr).toMatch(/^Note: the statistics leave out up to 5\d\d records; to read the rest/)
+  })
+
+  it('stats keeps the case of the topic that it has read in part', async () => {
+    const { stdout } = await run('stats clicks --field key --max-download 400kB')
+    expect(stdout).toContain('clicks was searched only in part')
   })
 
   it.each(['browse', 'stats --field key'])('%s measures its size for a terminal, and prints the same', async command => {

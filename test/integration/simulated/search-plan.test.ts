@@ -71,7 +71,7 @@ it('reads the small topic first, and the large one around its match, in a scan, 
     const { topics, done, gaps } = await scan(client, { filter })
     expect(topics).toEqual(['orders', 'clicks'])
     expect(done.bytes).toBeLessThan(100_000)
-    expect(gaps).toEqual(['clicks was searched only in part, which leaves out up to 590 records (about 2.4 MB)'])
+    expect(gaps).toEqual(['the topic clicks was searched only in part, which leaves out up to 590 records (about 2.4 MB)'])
 
     const request = topicSetCalls['topicSet.stats'].input.parse({
       connection: 'any',
@@ -137,7 +137,7 @@ it('measures the records itself if the brokers report no sizes, and then names n
     const { topics, done, gaps } = await scan(withoutSizes(sim.client), { filter: query('O-599-A') })
     expect(topics).toEqual(['clicks'])
     expect(done.bytes).toBeLessThan(plan.bytesMax)
-    expect(gaps).toEqual([expect.stringMatching(/^clicks was searched only in part, .* records$/)])
+    expect(gaps).toEqual([expect.stringMatching(/^the topic clicks was searched only in part, .* records$/)])
   }))
 
 it('stops at the budget if the sizes mislead, and counts what that leaves out', () =>

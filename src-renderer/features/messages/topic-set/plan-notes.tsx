@@ -17,8 +17,7 @@ export function PlanNotes({ scan: { state, handle, isRunning, rows } }: { readon
       {partial === null ? texts.newRecords.searchLate : texts.scanState.rest}
     </Button>
   )
-  // A topic's name keeps its case.
-  const sentences = [partial && `${describePartialTopics(partial)}.`, late && toSentence(describeLateRecords(late))]
+  const sentences = [partial && toSentence(describePartialTopics(partial)), late && toSentence(describeLateRecords(late))]
   return (
     <Banner tone="info" actions={action}>
       {sentences.filter(Boolean).join(' ')}
