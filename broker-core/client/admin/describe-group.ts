@@ -3,7 +3,11 @@
 
 import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
-import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../kafka/protocol/embedded/consumer-protocol.ts'
+import {
+  consumerProtocolAssignment,
+  consumerProtocolSubscription,
+  decodeSubscribedTopics,
+} from '../../kafka/protocol/embedded/consumer-protocol.ts'
 import { decodeVersioned } from '../../kafka/protocol/message.ts'
 import { describeGroups } from '../../kafka/protocol/messages/15-describe-groups.ts'
 import { consumerGroupDescribe } from '../../kafka/protocol/messages/69-consumer-group-describe.ts'
@@ -241,14 +245,12 @@ function toClassicDescription(group: ClassicGroup, coordinatorId: number): Group
 }
 
 function toClassicMember(member: ClassicGroup['members'][number], protocolType: string): DescribedGroupMember {
-  const subscription = readSubscription(member.memberMetadata, protocolType)
   return {
     memberId: member.memberId,
     instanceId: member.groupInstanceId,
     clientId: member.clientId,
     host: member.clientHost,
-    rackId: subscription?.rackId ?? null,
-    subscribedTopics: subscription?.topics ?? [],
+    ...readSubscription(member.memberMetadata, protocolType),
     subscribedPattern: null,
     assignment: readAssignment(member.memberAssignment, protocolType),
     targetAssignment: null,
@@ -260,10 +262,10 @@ function toClassicMember(member: ClassicGroup['members'][number], protocolType: 
  * Only groups with the protocol type `consumer` use Kafka's embedded protocol, and some clients write it incorrectly. An
  * unreadable subscription counts as empty.
  */
-function readSubscription(bytes: Uint8Array, protocolType: string) {
-  return protocolType === 'consumer' && bytes.length > 0
-    ? tryDecode(() => decodeVersioned(consumerProtocolSubscription, bytes))
-    : undefined
+function readSubscription(bytes: Uint8Array, protocolType: string): Pick<DescribedGroupMember, 'rackId' | 'subscribedTopics'> {
+  if (protocolType !== 'consumer' || bytes.length === 0) return { rackId: null, subscribedTopics: [] }
+  const rackId = tryDecode(() => decodeVersioned(consumerProtocolSubscription, bytes))?.rackId ?? null
+  return { rackId, subscribedTopics: decodeSubscribedTopics(bytes) ?? [] }
 }
 
 /** Decodes a classic member's assignment. It counts as empty if it is unreadable, or if the protocol type is not `consumer`. */

@@ -1,11 +1,9 @@
 // Reads the settings and the subscription of a group member from its requests. In the classic protocol, they are all in JoinGroup. In
 // consumer, share and streams groups, the first heartbeat has them, and later heartbeats have only what has changed.
 // Clients can send long strings, so all texts are truncated before they are stored.
-import { unlessMalformed } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { RequestOf } from '../../kafka/protocol/api.ts'
-import { consumerProtocolSubscription } from '../../kafka/protocol/embedded/consumer-protocol.ts'
+import { decodeSubscribedTopics } from '../../kafka/protocol/embedded/consumer-protocol.ts'
 import type { HeartbeatProtocol } from '../../kafka/protocol/group-heartbeats.ts'
-import { decodeVersioned } from '../../kafka/protocol/message.ts'
 import type { joinGroup } from '../../kafka/protocol/messages/11-join-group.ts'
 import { truncateText } from '../activity-table.ts'
 import type { Heartbeat } from './heartbeats.ts'
@@ -54,7 +52,7 @@ export function applyJoinSettings(settings: ObservedMemberSettings, request: Req
 export function readSubscribedTopics({ protocolType, protocols }: RequestOf<typeof joinGroup>): readonly string[] | null {
   const [preferredProtocol] = protocols
   if (protocolType !== 'consumer' || preferredProtocol === undefined) return null
-  return unlessMalformed(() => decodeVersioned(consumerProtocolSubscription, preferredProtocol.metadata))?.topics ?? null
+  return decodeSubscribedTopics(preferredProtocol.metadata) ?? null
 }
 
 /** A heartbeat omits the settings that have not changed. For the rebalance timeout, it sends -1 instead. */

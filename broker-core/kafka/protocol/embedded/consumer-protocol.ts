@@ -1,6 +1,8 @@
 // The formats that classic consumers embed as opaque bytes in JoinGroup and SyncGroup. None of them has a flexible version.
 // An `ignorable` field is silently dropped when an older version is written.
-import { message } from '../message.ts'
+import { Reader } from '../../base/bytes/reader.ts'
+import { unlessMalformed } from '../../base/bytes/wire-format-error.ts'
+import { message, messageLayout } from '../message.ts'
 import { array } from '../schema/array.ts'
 import { int32, nullableBytes, nullableString, string } from '../schema/primitives.ts'
 import { field, struct } from '../schema/struct.ts'
@@ -31,6 +33,18 @@ export const consumerProtocolSubscription = message({
     rackId: field(nullableString, { since: 3, default: null, ignorable: true }),
   }),
 })
+
+/**
+ * Reads a subscription's topics as Kafka's coordinator does: as version 0, whatever version it declares. NestJS, for example, declares
+ * version 1 but omits its fields. Returns undefined if the bytes are malformed.
+ */
+export function decodeSubscribedTopics(metadata: Uint8Array): readonly string[] | undefined {
+  return unlessMalformed(() => {
+    const reader = new Reader(metadata)
+    reader.int16()
+    return messageLayout(consumerProtocolSubscription, 0).read(reader).topics
+  })
+}
 
 /**
  * Partitions that a member of a classic consumer group was given.

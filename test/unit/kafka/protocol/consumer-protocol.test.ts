@@ -3,6 +3,7 @@ import { WireFormatError } from '../../../../broker-core/kafka/base/bytes/wire-f
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
+  decodeSubscribedTopics,
 } from '../../../../broker-core/kafka/protocol/embedded/consumer-protocol.ts'
 import { decodeVersioned, encodeVersioned } from '../../../../broker-core/kafka/protocol/message.ts'
 
@@ -52,6 +53,12 @@ describe("the consumer's embedded protocol", () => {
     const newer = bytesOf('0009', ...rest, 'abcdef')
     expect(decodeVersioned(consumerProtocolSubscription, newer)).toEqual(subscription)
     expect(() => decodeVersioned(consumerProtocolSubscription, bytesOf('ffff', ...rest))).toThrow('no version -1')
+  })
+
+  it('the topics are read as version 0, whatever version is declared', () => {
+    const fields = ['00000001 0001 74', 'ffffffff']
+    for (const version of ['0000', '0001', '0009']) expect(decodeSubscribedTopics(bytesOf(version, ...fields))).toEqual(['t'])
+    expect(decodeSubscribedTopics(bytesOf('0001', '00000001 0001'))).toBeUndefined()
   })
 
   it('incomplete bytes are refused', () => {

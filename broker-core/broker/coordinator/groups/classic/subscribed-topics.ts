@@ -1,6 +1,10 @@
 import { WireFormatError } from '../../../../kafka/base/bytes/wire-format-error.ts'
 import { decodeVersioned, type MessageOf } from '../../../../kafka/protocol/message.ts'
-import { consumerProtocolSubscription, consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
+import {
+  consumerProtocolSubscription,
+  consumerProtocolType,
+  decodeSubscribedTopics,
+} from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { type ClassicGroup, metadataFor } from './classic-group.ts'
 
 /** Decodes the subscription that a consumer sends as its metadata in JoinGroup. Returns undefined for any other bytes. */
@@ -22,9 +26,9 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   if (group.protocolType !== consumerProtocolType || group.protocolName === null) return undefined
   const topics = new Set<string>()
   for (const member of group.members.values()) {
-    const subscription = decodeClassicSubscription(metadataFor(member, group.protocolName))
-    if (subscription === undefined) return undefined
-    for (const topic of subscription.topics) topics.add(topic)
+    const memberTopics = decodeSubscribedTopics(metadataFor(member, group.protocolName))
+    if (memberTopics === undefined) return undefined
+    for (const topic of memberTopics) topics.add(topic)
   }
   return topics
 }
