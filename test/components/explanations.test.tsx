@@ -129,6 +129,30 @@ it("answers with closed findings about the group and its producers, but not with
   expect(readAnswers()).not.toContain('[other')
 })
 
+it('gives a healthy group one sentence, before any finding that ended long ago', async () => {
+  const earlier = [buildFinding({ sentence: '[old]', groups: ['billing'], closed: { atMs: 1, by: 'recovery' } })]
+  const diagnosis = { asOfMs: 1_000_000, verdict: null, alarmCount: 0, adviceCount: 0, findings: [], earlier }
+  const healthy = {
+    ...idle,
+    id: 'consuming',
+    sentence: 'billing has no lag.',
+    questions: ['nothing'],
+    library: null,
+    suspects: [],
+  } as const
+  function SubscribedBar() {
+    useDiagnosisSubscription('local')
+    return <ExplanationsBar route={route} findings={[]} topics={['orders']} />
+  }
+  const { user } = await renderComponent(<SubscribedBar />, {
+    'findings.explain': { explanations: [], observations: [healthy], missing: [] },
+    'findings.watch': [diagnosis],
+  })
+  await user.click(screen.getByRole('button', { name: 'not arriving?' }))
+  await Promise.all([screen.findByText('[old]'), screen.findByText(healthy.sentence)])
+  expect(readAnswers()).toMatch(/not arriving\?billing has no lag\. \[old\]/)
+})
+
 it('does not report a failed check as having found nothing', async () => {
   const { user } = await renderComponent(bar, { 'findings.explain': failWith({ code: 'NOT_FOUND', message: 'No such group' }) })
   await user.click(screen.getByRole('button', { name: 'still here?' }))

@@ -172,6 +172,8 @@ export class FetchTracker {
     const isNewConsumer = position.connection !== connection && !hasSavedProgress(position, connection)
     if (isNewConsumer && this.#offsetLookups.isKnownEnd(row.client, row.topic, partition, offset))
       position.startAtEnd = { offset, atMs: startedMs }
+    const previousEnd = Math.max(position.offset, position.batches.endOffset)
+    if (isNewConsumer && offset > previousEnd) position.startAhead = { offset, previousEnd, atMs: startedMs }
     const isTakingTurns = !isNewConsumer && position.connection !== connection && position.connection.closedMs === null
     if (isTakingTurns) row.tallies.concurrentFetches.add(startedMs)
     // A new connection that replaces a closed one is taken for the same consumer after a restart.

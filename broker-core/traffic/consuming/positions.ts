@@ -52,6 +52,8 @@ export interface Position {
   readonly jump: Jump | null
   /** Set if a consumer has looked up the latest offset and begun to fetch there. */
   readonly startAtEnd: { readonly offset: number; readonly atMs: number } | null
+  /** The last time that a new connection began past all that this client id had received, which ends at `previousEnd` (0 if nothing). */
+  readonly startAhead: { readonly offset: number; readonly previousEnd: number; readonly atMs: number } | null
 }
 
 /** The `offset` that a consumer last rewound to, and how many `times` in a row its records were redelivered. */
@@ -101,6 +103,7 @@ export interface PositionRow extends ConnectionProgress {
   /** The id of the connection that received the most recent delivery. */
   lastReceiverId: number
   startAtEnd: Position['startAtEnd']
+  startAhead: Position['startAhead']
   /** Set after OFFSET_OUT_OF_RANGE, until the consumer fetches another offset. `isToEnd` is set if it looks up the latest offset. */
   pendingReset: { isToEnd: boolean } | null
   /** The repeats, and the offsets at which connections have started. */
@@ -136,6 +139,7 @@ export const newPosition = (offset: number, isInSession: boolean, connection: Co
   savedProgress: undefined,
   lastReceiverId: -1,
   startAtEnd: null,
+  startAhead: offset > 0 ? { offset, previousEnd: 0, atMs: nowMs } : null,
   wasReading: false,
   pendingReset: null,
   repeats: noRepeats,
@@ -290,7 +294,7 @@ export function leaveSession(position: PositionRow | undefined, connection: Conn
 }
 
 export function toPosition(partition: number, position: PositionRow): Position {
-  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, sinceMs, startAtEnd } = position
+  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, sinceMs, startAtEnd, startAhead } = position
   const requestedMs = position.isInSession ? Math.max(position.requestedMs, connection.lastFetchMs) : position.requestedMs
   const isConnected = connection.closedMs === null
   const codecs = deliveries > 0 ? codecNames(batches.codecs) : []
@@ -304,7 +308,20 @@ export function toPosition(partition: number, position: PositionRow): Position {
   }
   const repeats = listRepeats(position.repeats).map(it => toRepeat(position, it))
   const repeat = repeats.at(-1) ?? null
-  return { partition, offset, sinceMs, requestedMs, ...deliveryFields, isConnected, codecs, repeat, repeats, jump, startAtEnd }
+  return {
+    partition,
+    offset,
+    sinceMs,
+    requestedMs,
+    ...deliveryFields,
+    isConnected,
+    codecs,
+    repeat,
+    repeats,
+    jump,
+    startAtEnd,
+    startAhead,
+  }
 }
 
 function toRepeat(position: PositionRow, { connections, ...repeat }: RepeatEntry): Repeat {

@@ -49,6 +49,13 @@ interface CommittedOffset {
   readonly missingMs: number
   /** When a commit last covered all delivered records. 0 if none has, or if another broker leads the partition. */
   readonly completeMs: number
+  /** The offset that was known until the latest committing connection, `connectionId`, made its first commit. Null before any commit. */
+  readonly replaced: {
+    readonly offset: number
+    readonly sinceMs: number
+    readonly untilMs: number
+    readonly connectionId: number
+  } | null
 }
 
 type CommittedRow = { -readonly [Name in Exclude<keyof CommittedOffset, 'partition'>]: CommittedOffset[Name] }
@@ -151,10 +158,13 @@ export class OffsetTracker {
       if (row === undefined) continue
       let advancedBy = 0
       for (const { partitionIndex, committedOffset } of partitions) {
-        const previousOffset = row.partitions.get(partitionIndex)?.offset ?? -1
+        const { offset: previousOffset = -1, sinceMs = 0 } = row.partitions.get(partitionIndex) ?? {}
         if (previousOffset >= 0) advancedBy += Math.max(0, committedOffset - previousOffset)
         if (committedOffset < previousOffset && committedOffset >= 0) row.tallies.backwards.add(nowMs)
         const committed = this.#storeOffset(row, partitionIndex, committedOffset, nowMs)
+        const connectionId = exchange.connection.id
+        if (committed.replaced?.connectionId !== connectionId)
+          committed.replaced = { offset: previousOffset, sinceMs, untilMs: nowMs, connectionId }
         if (committedOffset > previousOffset) this.#compareWithDelivered(row, partitionIndex, committed, nowMs)
       }
       if (advancedBy > 0) {
@@ -178,7 +188,7 @@ export class OffsetTracker {
   #storeOffset(row: OffsetRow, partition: number, offset: number, nowMs: number) {
     let committed = row.partitions.get(partition)
     if (committed === undefined) {
-      committed = { offset, sinceMs: nowMs, resumedAt: [], missingMs: 0, completeMs: 0 }
+      committed = { offset, sinceMs: nowMs, resumedAt: [], missingMs: 0, completeMs: 0, replaced: null }
       row.partitions.set(partition, committed)
       this.table.grew(1)
     }

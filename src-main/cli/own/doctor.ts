@@ -1,5 +1,6 @@
 // The `doctor` command. It prints the findings about a cluster and its clients, and what was checked. Its exit status lets a CI job fail
 // on them.
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import { findingIds } from '../../contract/finding-catalogue.ts'
 import { createIgnoreFilter } from '../../contract/ignored-findings.ts'
@@ -82,11 +83,15 @@ export const doctor = defineCommand({
     ].map(withoutControls)
     const ignoredCount = allFindings.length - findings.length
     const textOptions = { isVerbose: options.verbose, failingLevels, withManualLinks: true }
+    // An explanation that answers several questions is printed under only one.
+    const printed = [...groupedBy(explanations, it => it.sentence).values()].flatMap(
+      same => same.find(it => it.isNotable) ?? same.slice(0, 1),
+    )
     const sections = [
       ...formatFindings(observations.length === 0 ? findings : findings.map(withoutSuspects), textOptions),
-      ...explanations.filter(it => it.isNotable).map(formatExplanation),
+      ...printed.filter(it => it.isNotable).map(formatExplanation),
       ...observations,
-      ...explanations.filter(it => !it.isNotable).map(formatExplanation),
+      ...printed.filter(it => !it.isNotable).map(formatExplanation),
     ]
     const report = [...sections, formatSummary(findings, ignoredCount, textOptions), ...closingLines].join('\n')
     const json = JSON.stringify([...findings.map(toPublicFinding), ...explanations.map(toExplanationHint)])

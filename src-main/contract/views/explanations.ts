@@ -54,7 +54,7 @@ export interface Observation extends Pick<Explanation, 'sentence' | 'clients' | 
   readonly id: ObservationId
   readonly questions: readonly EverydayQuestion[]
   readonly library: string | null
-  /** The most common first. */
+  /** The most common first. Empty for a healthy group. */
   readonly suspects: readonly Suspect[]
 }
 

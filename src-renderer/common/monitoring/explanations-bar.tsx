@@ -28,6 +28,8 @@ import styles from './explanations-bar.module.css'
 const questionField = memoryField<EverydayQuestion | null>('explanations.question', null)
 const notableMax = 3
 const findingsMax = 5
+/** A finding that ended longer ago does not explain why records are missing or late now. */
+const recentlyClosedMs = 60_000
 
 interface ExplanationsBarProps {
   readonly route: RouteOf<'group'> | RouteOf<'topic'>
@@ -140,18 +142,13 @@ function Answers({ route, findings = [], topics, question, call }: AnswersProps)
       : finding.topics.some(it => topics.includes(it))
   const closed = diagnosis?.earlier?.filter(it => namesSubject(it) && !openByKey.has(it.key)) ?? []
   const causes = [...openByKey.values(), ...closed].filter(it => answersQuestion(it, question))
+  const isAboutNow = question === 'nothing' || question === 'late'
+  const isOld = (finding: Finding) =>
+    isAboutNow && (diagnosis?.asOfMs ?? 0) - (finding.closed?.atMs ?? Infinity) > recentlyClosedMs
   return (
     <section className={styles.answers} aria-label={formatQuestion(question)} tabIndex={0}>
       <h2>{formatQuestion(question)}</h2>
-      {causes.slice(0, findingsMax).map(finding => (
-        <p key={finding.key}>
-          <FindingText finding={withoutSuspects(finding)} />{' '}
-          {routeId(routeOfSubject(connection, finding.about)) !== routeId(route) && (
-            <FindingLink connection={connection} about={finding.about} />
-          )}
-        </p>
-      ))}
-      {causes.length > findingsMax && <p className="muted">and {causes.length - findingsMax} more</p>}
+      <Causes route={route} findings={causes.filter(it => !isOld(it))} />
       <Loaded state={call} lines={2}>
         {({ explanations, observations = [], missing }) => {
           const answers = explanations.filter(it => it.question === question)
@@ -178,33 +175,50 @@ function Answers({ route, findings = [], topics, question, call }: AnswersProps)
           )
         }}
       </Loaded>
+      <Causes route={route} findings={causes.filter(isOld)} />
     </section>
   )
 }
 
+const Causes = ({ route, findings }: Pick<AnswersProps, 'route'> & { readonly findings: readonly Finding[] }) => (
+  <>
+    {findings.slice(0, findingsMax).map(finding => (
+      <p key={finding.key}>
+        <FindingText finding={withoutSuspects(finding)} />{' '}
+        {routeId(routeOfSubject(route.connection, finding.about)) !== routeId(route) && (
+          <FindingLink connection={route.connection} about={finding.about} />
+        )}
+      </p>
+    ))}
+    {findings.length > findingsMax && <p className="muted">and {findings.length - findingsMax} more</p>}
+  </>
+)
+
 const Suspects = ({ observation: { sentence, library, suspects } }: { readonly observation: Observation }) => (
   <>
     <p>
-      <b>{sentence}</b> <span className="muted">{introduceSuspects(library)}</span>
+      <b>{sentence}</b> {suspects.length > 0 && <span className="muted">{introduceSuspects(library)}</span>}
     </p>
-    <ul>
-      {suspects.map(({ id, cause, logLine, check }) => (
-        <li key={id}>
-          <Search size={14} aria-hidden />
-          <span>
-            {cause}{' '}
-            <span className="muted">
-              {logLine !== undefined && (
-                <>
-                  Look for <samp>{logLine}</samp>.{' '}
-                </>
-              )}
-              {check}
+    {suspects.length > 0 && (
+      <ul>
+        {suspects.map(({ id, cause, logLine, check }) => (
+          <li key={id}>
+            <Search size={14} aria-hidden />
+            <span>
+              {cause}{' '}
+              <span className="muted">
+                {logLine !== undefined && (
+                  <>
+                    Look for <samp>{logLine}</samp>.{' '}
+                  </>
+                )}
+                {check}
+              </span>
             </span>
-          </span>
-        </li>
-      ))}
-    </ul>
+          </li>
+        ))}
+      </ul>
+    )}
   </>
 )
 

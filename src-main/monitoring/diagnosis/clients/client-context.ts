@@ -38,6 +38,8 @@ export interface ClientContext {
   readonly findFaultEndMs?: (description: string) => number | undefined
   /** The same context for all activity since the last reset. It is set only in the context for the recent activity. */
   readonly cumulative?: ClientContext | undefined
+  /** Unlike `activity.offsets`, this includes the offsets that Brokerbench has reset. */
+  readonly allOffsets: readonly OffsetActivity[]
   clientOf(row: { readonly client: string }): ObservedClient
 }
 

@@ -20,8 +20,11 @@ import {
   type ClientContext,
   type CommittedPartition,
   clientDraft,
+  findConsumedTopic,
   listCommitted,
   listGroupOffsets,
+  rowsOfClient,
+  rowsOfGroup,
   rowsOfTopic,
   toOccurrences,
 } from './client-context.ts'
@@ -127,26 +130,41 @@ export const missingCodec: Check = context =>
 /** A consumer looks up the latest offset soon after it has learned that its group has none. */
 const resetWithinMs = 10_000
 
-/** Reports groups that have skipped existing records, because they had no committed offset and `auto.offset.reset` was `latest`. */
+/** A new member may have to wait for the session of its predecessor to expire. */
+const firstFetchWithinMs = 60_000
+
+/** Reports groups that have skipped existing records at their start: by `auto.offset.reset=latest`, or by ignoring their offsets. */
 export const startedAtEnd: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const client = context.clientOf(consumed)
     if (isTool(client)) return []
-    const resets = consumed.positions.flatMap(position => findResetToEnd(context, consumed, position) ?? [])
+    const resets = consumed.positions.flatMap(
+      position => findRestartPastCommit(context, consumed, position) ?? findResetToEnd(context, consumed, position) ?? [],
+    )
     // What a consumer is missing after it has consumed and then stopped are the newer records.
     const lastFetchMs = findLatest(consumed.positions.map(it => it.requestedMs))
     const hasStopped =
       consumed.counts.deliveries.lastMs > 0 && context.activity.asOfMs - lastFetchMs > minStallThresholdMs + consumed.maxWaitMs
     return [...groupedBy(resets, it => it.groupId)].map(([groupId, groupResets]) => {
       const skipped = groupResets.reduce((sum, it) => sum + it.skipped, 0)
+      const restart = groupResets.find(it => 'committed' in it)
+      const texts = restart
+        ? {
+            sentence: `${groupId} skipped up to ${plural(skipped, 'record')} of ${consumed.topic} at a restart.`,
+            evidence: `The group had committed offset ${formatCount(restart.committed)} of partition ${restart.partition}, but the consumer began at ${formatCount(restart.offset)}.`,
+            cure: "Start the consumer from its committed offsets; @platformatic/kafka needs mode: 'committed'. To process the skipped records, also reset the group's offsets.",
+          }
+        : {
+            sentence: `${groupId} started at the end of ${consumed.topic}, past its existing records.`,
+            evidence: `The group had no committed offset, so the consumer reset to the latest one. It skipped up to ${plural(skipped, 'record')}.`,
+            cure: "Reset to the earliest offset instead. If the group has committed since, also reset the group's offsets.",
+            settings: librarySettings.resetToEarliest,
+          }
       return clientDraft([client], {
         id: 'started-at-end',
         sharedCause: `${groupId} ${consumed.topic}`,
         harmless: 'This is fine if it needs only new records.',
-        sentence: `${groupId} started at the end of ${consumed.topic}, past its existing records.`,
-        evidence: `The group had no committed offset, so the consumer reset to the latest one. It skipped up to ${plural(skipped, 'record')}.`,
-        cure: "Reset to the earliest offset instead. If the group has committed since, also reset the group's offsets.",
-        settings: librarySettings.resetToEarliest,
+        ...texts,
         groups: [groupId],
         topics: [consumed.topic],
         sinceMs: groupResets[0]?.atMs ?? null,
@@ -154,6 +172,35 @@ export const startedAtEnd: Check = context =>
       })
     })
   })
+
+/** Finds a new member that began past its group's committed offset, and past all that the group had received. */
+export function findRestartPastCommit(context: ClientContext, consumed: ConsumedTopic, { partition, startAhead }: Position) {
+  // A Fetch request names no group, so consumers that share a client id cannot be told apart.
+  if (startAhead === null || consumed.counts.concurrentFetches.total > 0) return undefined
+  const { offset, previousEnd, atMs } = startAhead
+  const { topic } = consumed
+  const { cumulative = context } = context
+  const own = listCommitted(cumulative, consumed, partition)
+  if (own.some(it => it.resumedAt.includes(offset) || findCommitAt(it, atMs) === undefined)) return undefined
+  const members = rowsOfClient(cumulative.activity.members, consumed.client).filter(it => it.topics?.includes(topic))
+  const groupId = members.find(it => it.firstMs <= atMs && atMs - it.firstMs < firstFetchWithinMs)?.groupId
+  if (groupId === undefined || members.some(it => it.groupId !== groupId)) return undefined
+  const rows = rowsOfGroup(cumulative.allOffsets, groupId).filter(it => it.topic === topic)
+  const commits = rows.flatMap(row => row.partitions.flatMap(it => (it.partition === partition && findCommitAt(it, atMs)) || []))
+  const committed = commits.sort((one, other) => other.sinceMs - one.sinceMs)[0]?.offset ?? -1
+  const receivedEnds = rows
+    .flatMap(row => findConsumedTopic(cumulative, row)?.positions ?? [])
+    .flatMap(it => (it.partition === partition && it.sinceMs < atMs ? Math.max(it.offset, it.deliveredEnd) : []))
+  const logStartOffset = context.topics.get(topic)?.startOffset?.(partition) ?? 0
+  const skipped = offset - Math.max(committed, previousEnd, logStartOffset, ...receivedEnds)
+  return committed >= 0 && skipped > 0 ? { groupId, skipped, atMs, partition, committed, offset } : undefined
+}
+
+/** Returns the committed offset as one client knew it at that time, or undefined if that has been overwritten. */
+function findCommitAt({ offset, sinceMs, replaced }: Omit<CommittedPartition, 'row'>, atMs: number) {
+  if (sinceMs <= atMs) return { offset, sinceMs }
+  return replaced !== null && replaced.sinceMs <= atMs && atMs <= replaced.untilMs ? replaced : undefined
+}
 
 /** Finds the group whose missing offset made the consumer start at the end of a partition that had records. */
 function findResetToEnd(context: ClientContext, consumed: ConsumedTopic, { partition, startAtEnd }: Position) {

@@ -87,14 +87,20 @@ const checks: readonly (readonly [Check, FindingId])[] = [
 ]
 
 /** Large activity is reused for several evaluations. Keeping its tables also keeps the indexes that the checks have built on them. */
-const selectApplications = oncePer((fullActivity: ClientActivity): Pick<ClientContext, 'activity' | 'clientOf'> => {
-  const clients = listApplications(fullActivity)
-  return { activity: restrictTo(fullActivity, clients), clientOf: row => clients.get(row.client) as ObservedClient }
-})
+const selectApplications = oncePer(
+  (fullActivity: ClientActivity): Pick<ClientContext, 'activity' | 'allOffsets' | 'clientOf'> => {
+    const clients = listApplications(fullActivity)
+    return {
+      activity: restrictTo(fullActivity, clients),
+      allOffsets: fullActivity.offsets,
+      clientOf: row => clients.get(row.client) as ObservedClient,
+    }
+  },
+)
 
 export function createClientContext(
   fullActivity: ClientActivity,
-  known: Omit<ClientContext, 'activity' | 'clientOf'>,
+  known: Omit<ClientContext, 'activity' | 'allOffsets' | 'clientOf'>,
 ): ClientContext {
   return { ...known, ...selectApplications(fullActivity) }
 }

@@ -10,6 +10,7 @@ import type { Explanations } from '../../../contract/views/explanations.ts'
 import type { Diagnosis } from '../../../contract/views/findings.ts'
 import type { StorageForecast } from '../../../contract/views/forecast.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'
+import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import type { ClusterSampler } from '../../../sampling/cluster-sampler.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { toPartitionKey } from '../../../sampling/polling/probe.ts'
@@ -17,6 +18,7 @@ import { formatList } from '../../../shared/text/lists.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { type ClientContext, rowsOfTopic } from '../clients/client-context.ts'
 import { createClientContext } from '../clients/diagnose-clients.ts'
+import { mayBeStalled } from '../collectors/possible-stall.ts'
 import { noOddRecords } from '../records/odd-records.ts'
 import { explainSubjects } from './explain.ts'
 import {
@@ -152,8 +154,17 @@ function sampleGroup(name: string, sampler: ClusterSampler): GroupSample {
     type: listed?.type ?? 'classic',
     description: listed?.state === 'Empty' ? undefined : sampler.description(name),
     committed: isUnread ? undefined : (lag?.lags.list() ?? []),
+    commits: listed && judgeCommits(listed, sampler),
     lastReset: sampler.resets.items.findLast(it => it.group === name),
   }
+}
+
+function judgeCommits(group: ListedSampledGroup, sampler: ClusterSampler): GroupSample['commits'] {
+  const sampled = sampler.group(group.group)?.ensureProgress()
+  const progress = sampled?.estimate ?? sampled
+  if (progress === undefined) return undefined
+  if (progress.openStalls.size > 0 || mayBeStalled(group, group.lag.now, progress)) return 'overdue'
+  return progress.commits > 0 ? 'advancing' : undefined
 }
 
 function findSimilarTopic(topic: string, sampler: ClusterSampler): string | undefined {

@@ -28,13 +28,16 @@ import {
 import { distinct, formatSeconds, stripBidiControls } from '../wording.ts'
 import { type ExplainedGroup, type ExplainedSubjects, type ExplanationRequest, listStableMembers } from './subjects.ts'
 
+/** Nothing that the brokers can see is a symptom for the other two, which remain only for `doctor --ignore`. */
+type ReportedId = Exclude<ObservationId, 'no-redelivery' | 'delivered-in-order'>
+
 interface ObservationKind {
   readonly questions: readonly EverydayQuestion[]
   /** The explanations that name its cause. */
   readonly explainedBy?: readonly string[]
 }
 
-const kinds: Readonly<Record<ObservationId, ObservationKind>> = {
+const kinds: Readonly<Record<ReportedId, ObservationKind>> = {
   'no-producer': { questions: ['nothing'] },
   'producers-unknown': { questions: ['nothing'] },
   'sent-nothing': { questions: ['nothing'] },
@@ -45,14 +48,12 @@ const kinds: Readonly<Record<ObservationId, ObservationKind>> = {
   'not-committing': { questions: ['nothing', 'late'], explainedBy: ['open-transaction'] },
   'stayed-away': { questions: ['nothing', 'late'], explainedBy: ['left-before-assignment'] },
   'no-output': { questions: ['nothing', 'late'] },
-  consuming: { questions: ['nothing'] },
+  consuming: { questions: ['nothing', 'late'] },
   'no-delay': { questions: ['late'], explainedBy: ['fetch-min-bytes', 'producer-linger', 'open-transaction'] },
-  'no-redelivery': { questions: ['twice'], explainedBy: ['resumed-from-commit', 'offsets-reset'] },
-  'delivered-in-order': { questions: ['out-of-order'] },
 }
 
 interface Statement {
-  readonly id: ObservationId
+  readonly id: ReportedId
   readonly sentence: string
   readonly client?: ObservedClient | undefined
   /** By default, only the client's library is known. */
@@ -81,8 +82,8 @@ export function listObservations(
     const hasRoom = (question: EverydayQuestion) =>
       observations.filter(it => it.questions.includes(question)).length < perQuestionMax
     const questions = kinds[id].questions.filter(it => hasRoom(it) && !hasCause(it))
-    const isRepeat = observations.some(it => it.id === id && it.sentence === sentence)
-    if (suspects.length === 0 || questions.length === 0 || isRepeat) continue
+    const isRepeat = observations.some(it => it.sentence === sentence)
+    if ((suspects.length === 0 && id !== 'consuming') || questions.length === 0 || isRepeat) continue
     const clients = distinct([client?.clientId])
     observations.push({ id, questions, sentence: stripBidiControls(sentence), library, suspects, clients, groups, topics })
   }
@@ -107,10 +108,10 @@ function listStatements(request: ExplanationRequest, subjects: ExplainedSubjects
   const others = ofGroups.filter(it => !it.isTrouble)
   const observeTopic = (topic: string) => observeProducers(topic, subjects).map(it => ({ ...it, groups: [], topics: [topic] }))
   if (request.topic !== undefined) return [...observeTopic(request.topic), ...troubles, ...others]
-  // If the group itself has stopped, its producers are not to blame.
-  return troubles.length > 0 || subjects.groups.some(it => hasAlarm(it.name, subjects.findings))
+  // If the group is consuming, or has itself stopped, its producers are not to blame.
+  return ofGroups.length > 0 || subjects.groups.some(it => hasAlarm(it.name, subjects.findings))
     ? ofGroups
-    : [...others, ...subjects.topics.flatMap(it => observeTopic(it.name))]
+    : subjects.topics.flatMap(it => observeTopic(it.name))
 }
 
 const listOpenFindings = (group: string, findings: readonly Finding[]): Finding[] =>
@@ -190,7 +191,7 @@ const mayBeSilentProducer = (client: ObservedClient): boolean =>
   !/^(adminclient|consumer)-/.test(client.clientId) &&
   !isTool(client)
 
-function describeProducer(id: ObservationId, client: ObservedClient, sent: string): Statement {
+function describeProducer(id: ReportedId, client: ObservedClient, sent: string): Statement {
   const library = findSuspectLibrary(client)
   if (client.connections === 0) return { id, client, sentence: `${sent}, and has disconnected.` }
   // The open connections may belong to another process with the same id.
@@ -207,12 +208,7 @@ function observeGroup(group: ExplainedGroup, subjects: ExplainedSubjects): State
     observeStall(group, subjects) ??
     observeDeparture(group, subjects) ??
     observeNoOutput(group, subjects)
-  const deliveries = observeDeliveries(group, subjects)
-  if (trouble === undefined) return deliveries
-  return [
-    { ...trouble, isTrouble: true },
-    ...deliveries.filter(it => it.id === 'no-redelivery' || it.id === 'delivered-in-order'),
-  ]
+  return trouble === undefined ? observeDeliveries(group, subjects) : [{ ...trouble, isTrouble: true }]
 }
 
 function observeEmptySubscription({ name, type, observedMembers }: ExplainedGroup): Statement | undefined {
@@ -224,8 +220,14 @@ function observeEmptySubscription({ name, type, observedMembers }: ExplainedGrou
 function observeStall(group: ExplainedGroup, { cluster: { clients }, findings }: ExplainedSubjects): Statement | undefined {
   const { name, committed = [] } = group
   const stall = listOpenFindings(name, findings).find(it => it.id === 'member-stuck')?.about
-  if (clients === undefined || group.observedMembers.length === 0)
-    return stall ? { id: 'not-committing', sentence: `${name} has stopped committing, although records are waiting.` } : undefined
+  if (clients === undefined || group.observedMembers.length === 0) {
+    if (stall) return { id: 'not-committing', sentence: `${name} has stopped committing, although records are waiting.` }
+    // Offsets alone take minutes to prove a stall, and `doctor` does not wait for that.
+    const isSuspected = group.commits === 'overdue' && !clients?.seesAllClients && group.description?.members.length
+    return isSuspected
+      ? { id: 'not-committing', sentence: `${name} has not committed recently, although records are waiting.` }
+      : undefined
+  }
   const { activity } = clients
   const idleSinceMs = activity.asOfMs - minStallThresholdMs
   const findCommitted = indexByPartition(committed)
@@ -314,7 +316,7 @@ function observeNoOutput(
 }
 
 function observeDeliveries(
-  { name, observedMembers, description, committed = [] }: ExplainedGroup,
+  { name, observedMembers, commits, committed = [] }: ExplainedGroup,
   { cluster, topics, findings }: ExplainedSubjects,
 ): Statement[] {
   const consumers = topics.flatMap(it => it.consumers).filter(it => it.groupNames.includes(name))
@@ -327,20 +329,10 @@ function observeDeliveries(
       group === name && positions.some(it => it.firstDelivery && findCommitted({ topic, partition: it.partition }).length === 0),
   )
   const hasCaughtUp = committed.length > 0 && committed.every(it => !it.isBehind) && !lacksFirstCommit
-  if (hasCaughtUp && committed.some(it => it.lag === null)) return []
-  const progress = hasCaughtUp ? `${name} has no lag.` : `${name} has consumed records, but has not committed the latest.`
-  const statements: Statement[] = [
-    { id: 'no-delay', client, sentence: progress },
-    { id: 'delivered-in-order', client, sentence: `The brokers deliver each partition to ${name} in the order of its offsets.` },
-  ]
-  const commitTimes = topics.flatMap(it => it.offsets).flatMap(it => (it.groupId === name ? it.counts.steps.lastMs : []))
-  const isAdvancing = commitTimes.some(ms => cluster.nowMs - ms < minStallThresholdMs) && !hasAlarm(name, findings)
-  if (hasCaughtUp || isAdvancing) statements.push({ id: 'consuming', client, sentence: progress })
-  // Offsets alone take minutes to prove a stall, and `doctor` does not wait for that.
-  else if (!isObserved && description?.members.length) statements.push({ id: 'not-committing', sentence: progress })
-  const hasDuplicates =
-    consumers.some(({ counts }) => counts.repeats.total + counts.rewinds.total > 0) ||
-    topics.some(topic => topic.producers.some(it => it.counts.duplicates.total > 0))
-  const sentence = isObserved ? `No redelivery to ${name} was detected.` : `The fetches of ${name} were not observed.`
-  return hasDuplicates ? statements : [...statements, { id: 'no-redelivery', client, sentence }]
+  if (hasCaughtUp)
+    return committed.some(it => it.lag === null) ? [] : [{ id: 'consuming', client, sentence: `${name} has no lag.` }]
+  if (listOpenFindings(name, findings).some(it => it.id === 'group-behind'))
+    return [{ id: 'no-delay', client, sentence: `Records are waiting for ${name}.` }]
+  const isHealthy = commits === 'advancing' && !hasAlarm(name, findings)
+  return isHealthy ? [{ id: 'consuming', client, sentence: `${name} is consuming and committing records.` }] : []
 }

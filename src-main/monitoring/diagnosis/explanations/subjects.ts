@@ -12,6 +12,7 @@ import type { NoticedReset } from '../../../sampling/groups/offset-resets.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { DescribedGroup } from '../../../sampling/polling/probe.ts'
 import { type ClientContext, rowsOfClient, rowsOfGroup, rowsOfTopic } from '../clients/client-context.ts'
+import { findRestartPastCommit } from '../clients/consumer-fetches.ts'
 import { clientName } from '../libraries.ts'
 import { distinct } from '../wording.ts'
 
@@ -47,6 +48,8 @@ export interface GroupSample {
   readonly committed:
     | readonly Pick<PartitionLag, 'topic' | 'partition' | 'offset' | 'endOffset' | 'isBehind' | 'lag'>[]
     | undefined
+  /** What the group's progress shows. Undefined if no commit has been seen, and none is due. */
+  readonly commits?: 'advancing' | 'overdue' | undefined
   readonly lastReset?: NoticedReset | undefined
 }
 
@@ -81,6 +84,8 @@ export interface TopicConsumer extends ConsumedTopic, NamedClient {
   readonly offsets: OffsetActivity | undefined
   /** False if it assigns partitions itself. */
   readonly isMember: boolean
+  /** True if it has restarted past its group's committed offsets, which the finding `started-at-end` reports. */
+  readonly ignoresCommits: boolean
 }
 
 export interface ExplainedTopic extends TopicLog {
@@ -165,9 +170,9 @@ export function addTopicActivity(topic: TopicLog, clients: ClientContext | undef
 function attributeToGroup(
   consumer: ConsumedTopic & NamedClient,
   rows: readonly OffsetActivity[],
-  { activity }: ClientContext,
+  clients: ClientContext,
 ): TopicConsumer {
-  const members = rowsOfClient(activity.members, consumer.client).filter(
+  const members = rowsOfClient(clients.activity.members, consumer.client).filter(
     it => it.topics === null || it.topics.includes(consumer.topic),
   )
   const groupNames = distinct([...rows, ...members].map(it => it.groupId))
@@ -175,7 +180,9 @@ function attributeToGroup(
   const isExclusive = latest !== undefined && earlier.every(it => hasEndedBy(it, latest.counts.lookups.lastMs))
   const offsets = isExclusive ? latest : undefined
   const group = groupNames.length === 1 ? groupNames[0] : offsets?.groupId
-  return { ...consumer, groupNames, group, offsets, isMember: members.some(it => group === undefined || it.groupId === group) }
+  const isMember = members.some(it => group === undefined || it.groupId === group)
+  const ignoresCommits = consumer.positions.some(it => findRestartPastCommit(clients, consumer, it))
+  return { ...consumer, groupNames, group, offsets, isMember, ignoresCommits }
 }
 
 export const hasEndedBy = ({ closedMs }: OffsetActivity, atMs: number): boolean => closedMs !== null && closedMs <= atMs

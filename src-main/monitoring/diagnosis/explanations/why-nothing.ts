@@ -135,7 +135,7 @@ export const whyNothing: readonly ExplanationRule[] = [
     questions: ['nothing'],
     setting: 'auto.offset.reset',
     lab: 'new-group',
-    ofConsumer({ name, identity, group, groupNames, offsets, positions, counts, maxWaitMs }, topic, { nowMs }) {
+    ofConsumer({ name, identity, group, groupNames, offsets, positions, counts, maxWaitMs, ignoresCommits }, topic, { nowMs }) {
       const starts = positions.flatMap(({ partition, startAtEnd }) => {
         if (startAtEnd === null || startAtEnd.atMs < Math.max(counts.rewinds.lastMs, offsets?.counts.lookups.firstMs ?? 0))
           return []
@@ -147,7 +147,7 @@ export const whyNothing: readonly ExplanationRule[] = [
         return skipped > 0 && !hasResumed ? { ...startAtEnd, skipped, hadNoOffset } : []
       })
       const [start] = starts
-      if (start === undefined) return undefined
+      if (start === undefined || ignoresCommits) return undefined
       const hasConsumed = counts.deliveries.lastMs >= start.atMs
       // If it has consumed and then stopped, what it is missing are the newer records.
       const hasStopped = positions.every(it => nowMs - it.requestedMs > startupMs + maxWaitMs)
@@ -341,7 +341,7 @@ export const whyNothing: readonly ExplanationRule[] = [
         const offset = offsets.get(partition) ?? -1
         return offset > startOffset && offset <= endOffset ? `${topic.name}-${partition} @ ${formatCount(offset)}` : []
       })
-      if (positions.length === 0) return undefined
+      if (positions.length === 0 || topic.consumers.some(it => it.group === name && it.ignoresCommits)) return undefined
       const rows = topic.offsets.filter(
         it => it.groupId === name && (it.closedMs !== null || nowMs - it.counts.lookups.lastMs > startupMs),
       )

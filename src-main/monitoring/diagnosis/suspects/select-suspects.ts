@@ -29,7 +29,7 @@ const suspectsMax = 3
 /** The only reader of the table, so that nothing offers a suspect that the evidence rules out. */
 export function selectSuspects(observation: ObservationId, evidence: ClientEvidence): Pick<Observation, 'library' | 'suspects'> {
   const { library } = evidence
-  const possible = suspectsByObservation[observation].filter(id => isPossible(suspectRows[id], evidence))
+  const possible = suspectsByObservation[observation]?.filter(id => isPossible(suspectRows[id], evidence)) ?? []
   return {
     library: library === 'unknown' ? null : library,
     suspects: possible.slice(0, suspectsMax).map(id => ({ id, ...describeRow(suspectRows[id], library) })),

@@ -209,23 +209,6 @@ const rows = {
     libraries: suspectLibraries,
     ruledOutBy: { committing: true, 'received-nothing': true, 'not-fetching': true },
   },
-  'error-swallowed': {
-    cause: 'The handler filters the record out, or swallows its own error.',
-    check: 'Log each record before decoding it.',
-    ruledOutBy: { 'received-nothing': true },
-  },
-  'spring-skips': {
-    cause: "Spring's error handler skips records that cannot be deserialized or converted.",
-    check: "Compare the listener's parameter with the deserializer's type.",
-    libraries: ['Java'],
-    logLines: { Java: 'exhausted for' },
-    ruledOutBy: { 'received-nothing': true },
-  },
-  'committed-early': {
-    cause: 'Records are committed before the work is done.',
-    check: 'Check for work that is not awaited, or runs on another thread.',
-    ruledOutBy: { 'received-nothing': true },
-  },
 
   // Leaving
   'consume-not-in-loop': {
@@ -311,11 +294,6 @@ const rows = {
     logLines: { 'Kafka Streams': 'Restoration in progress' },
     ruledOutBy: { fetching: true },
   },
-  'streams-updates': {
-    cause: 'An aggregation or join emits every update of a key.',
-    check: 'Use suppress() to get only final results.',
-    libraries: ['Kafka Streams'],
-  },
 
   // Delays, duplicates and order
   'slow-handler': {
@@ -332,24 +310,6 @@ const rows = {
     cause: 'The producing application sends late, as when it waits for each record in turn.',
     check: "Compare a record's timestamp with the time of its event.",
   },
-  'sent-twice': {
-    cause: 'The producing application sends the record twice, which idempotence does not prevent.',
-    check: 'The copies then have different offsets.',
-    libraries: suspectLibraries,
-  },
-  'handler-retried': {
-    cause: 'The application or its framework calls the handler again.',
-    check: 'The copies then have the same partition and offset.',
-  },
-  'concurrent-handlers': {
-    cause: 'Records are handled concurrently, by other threads or by calls that are not awaited.',
-    check: 'Log the partition and offset when each record starts and ends.',
-  },
-  'concurrent-sends': {
-    cause: 'The producing application sends from several threads or tasks.',
-    check: 'The records are then already out of order in their partition.',
-    libraries: suspectLibraries,
-  },
 } satisfies Record<string, SuspectRow>
 
 type SuspectId = keyof typeof rows
@@ -359,8 +319,8 @@ const noOutput = ['stream-time', 'streams-skips', 'streams-cache'] as const
 const unsent = ['no-flush', 'send-not-awaited', 'send-while-disconnected', 'size-limit'] as const
 const stalled = ['deserializer-loop', 'handler-blocked', 'not-acknowledged', 'streams-restoring'] as const
 
-/** The most common come first, because only the first few that apply are shown. */
-export const suspectsByObservation: Readonly<Record<ObservationId, readonly SuspectId[]>> = {
+/** Only symptoms have suspects. The most common come first, because only the first few that apply are shown. */
+export const suspectsByObservation: Readonly<Partial<Record<ObservationId, readonly SuspectId[]>>> = {
   'no-producer': ['no-flush', 'wrong-bootstrap', 'other-name'],
   'producers-unknown': [...unsent, 'serializer-fails'],
   'sent-nothing': [...unsent, 'forked', 'serializer-fails', 'context-ended', 'unreachable-broker', ...noOutput],
@@ -381,8 +341,5 @@ export const suspectsByObservation: Readonly<Record<ObservationId, readonly Susp
     'process-killed',
   ],
   'no-output': noOutput,
-  consuming: ['spring-skips', 'deserializer-fails', 'error-swallowed', 'committed-early', ...noOutput],
   'no-delay': ['streams-cache', 'stream-time', 'slow-handler', 'buffered-output', 'sent-late'],
-  'no-redelivery': ['streams-updates', 'sent-twice', 'handler-retried'],
-  'delivered-in-order': ['concurrent-handlers', 'concurrent-sends'],
 }

@@ -235,6 +235,12 @@ it.each<[id: string, says: string, holds: Situation, doesNotHold: Situation]>([
     { group: { committed: commitAt(11) } },
   ],
   [
+    'committed-offsets-win',
+    'resumes from',
+    { play: s => s.start().join().resume(5).fetch(5), group: { committed: commitAt(5) } },
+    { play: s => s.start().join().resume(5).fetch(10), group: { committed: commitAt(5) } },
+  ],
+  [
     'transaction-markers',
     'no record is waiting',
     { topic: { hasTransactions: true }, group: { committed: commitAt(9) } },

@@ -7,6 +7,7 @@ import {
   addGroupActivity,
   addTopicActivity,
   type ExplanationRequest,
+  type GroupSample,
 } from '../../../../src-main/monitoring/diagnosis/explanations/subjects.ts'
 import { noOddRecords } from '../../../../src-main/monitoring/diagnosis/records/odd-records.ts'
 import { describeGroupSuspects } from '../../../../src-main/monitoring/diagnosis/suspects/select-suspects.ts'
@@ -22,9 +23,10 @@ interface Situation {
   readonly offset?: number
   readonly finding?: Partial<Finding>
   readonly isRemote?: boolean
+  readonly commits?: GroupSample['commits']
 }
 
-function findFirst({ play, request = { group: 'billing' }, question = 'nothing', offset = 0, finding, isRemote }: Situation) {
+function listObservations({ play, request = { group: 'billing' }, offset = 0, finding, isRemote, commits }: Situation) {
   const stage = staged()
   play?.(stage)
   const activity = stage.traffic.activity('all')
@@ -34,7 +36,7 @@ function findFirst({ play, request = { group: 'billing' }, question = 'nothing',
     .map(({ memberId, assigned }) => ({ memberId, clientId: '', host: '', assignment: assigned ?? [] }))
   const partition = { topic: 'orders', partition: 0, startOffset: 0, endOffset: 10 }
   const committed = [{ ...partition, offset, lag: 10 - offset, isBehind: offset < 10 }]
-  const group = { name: 'billing', type: 'classic', description: { state: 'Stable', epoch: null, members }, committed }
+  const group = { name: 'billing', type: 'classic', description: { state: 'Stable', epoch: null, members }, committed, commits }
   const log = { name: 'orders', partitionCount: 1, partitions: [partition], hasTransactions: false, groupNames: [] }
   const { observations } = explainSubjects(request, {
     cluster: { nowMs: stage.nowMs(), clients, isDiskFull: false, countPartitions: () => 1, findSimilarTopic: () => undefined },
@@ -42,8 +44,11 @@ function findFirst({ play, request = { group: 'billing' }, question = 'nothing',
     topics: [addTopicActivity(log, clients)],
     findings: finding === undefined ? [] : [buildFinding(finding)],
   })
-  return observations?.find(it => it.questions.includes(question))
+  return observations
 }
+
+const findFirst = (situation: Situation) =>
+  listObservations(situation)?.find(it => it.questions.includes(situation.question ?? 'nothing'))
 
 /** Returns the first observation, with the ids of its suspects. */
 function observe(situation: Situation) {
@@ -112,7 +117,7 @@ it.each<[string, Situation, string | undefined]>([
   [
     'a member that has rejoined',
     { play: s => actLater(s, consume(s).commit(10).leave(), it => it.join()), offset: 10 },
-    'consuming: spring-skips error-swallowed committed-early',
+    'consuming: ',
   ],
   [
     'leaving with records in hand',
@@ -126,13 +131,16 @@ it.each<[string, Situation, string | undefined]>([
     { play: keepFetching('librdkafka') },
     'not-committing: handler-blocked not-acknowledged deserializer-fails',
   ],
-  ['remote lag', { play: consume, isRemote: true }, 'not-committing: deserializer-loop handler-blocked not-acknowledged'],
+  [
+    'an overdue remote commit',
+    { play: consume, isRemote: true, commits: 'overdue' },
+    'not-committing: deserializer-loop handler-blocked not-acknowledged',
+  ],
   ['a member that left', { play: leave }, 'stayed-away: consume-not-in-loop application-ended'],
   ['Streams without output', streamTo('billing-counts-changelog'), 'no-output: stream-time streams-skips streams-cache'],
-  ['Streams with output', streamTo('refunds'), 'consuming: stream-time streams-skips streams-cache'],
-  ['no lag', healthy, 'consuming: spring-skips error-swallowed committed-early'],
-  ['no redelivery', { ...healthy, question: 'twice' }, 'no-redelivery: sent-twice handler-retried'],
-  ['a redelivery', { play: s => consume(s).fetch(10).fetch(0, batch(10)), question: 'twice' }, undefined],
+  ['Streams with output', streamTo('refunds'), 'consuming: '],
+  ['no lag', healthy, 'consuming: '],
+  ['a growing lag', { play: consume, question: 'late', finding: { id: 'group-behind' } }, 'no-delay: slow-handler sent-late'],
   ['the whole cluster', { play: stopFetching, request: {} }, undefined],
   ['an observed cause', { play: stopFetching, finding: {} }, undefined],
   [
@@ -175,7 +183,15 @@ function consumeTwoPartitions(stage: Stage): FakeConsumer {
 
 it('does not say that a group has no lag while a partition awaits its first commit', () => {
   const sentences = [healthy.play, consumeTwoPartitions].map(play => findFirst({ play, offset: 10 })?.sentence)
-  expect(sentences).toEqual(['billing has no lag.', 'billing has consumed records, but has not committed the latest.'])
+  expect(sentences).toEqual(['billing has no lag.', expect.not.stringContaining('no lag')])
+})
+
+it.each<[Situation, string]>([
+  [healthy, 'billing has no lag.'],
+  [{ play: consume, commits: 'advancing' }, 'billing is consuming and committing records.'],
+  [{ play: consume, commits: 'advancing', isRemote: true }, 'billing is consuming and committing records.'],
+])('gives a healthy group one sentence and no suspects (%#)', (situation, sentence) => {
+  expect(listObservations(situation)).toMatchObject([{ sentence, questions: ['nothing', 'late'], suspects: [] }])
 })
 
 it('rules out nothing if only some of the stalled partitions are being fetched', () => {
