@@ -12,6 +12,7 @@ import type { ClusterMetadata } from '../../../broker-core/client/metadata/clust
 import type { TransactionList, HeldPartition, TransactionRow } from '../../contract/views/transactions.ts'
 import { reasonOf, notFound } from '../../base/failures.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
+import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
@@ -144,18 +145,19 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
 }
 
 /**
- * Whether a read_committed consumer would get any record between the offset and `end`, rather than only markers and aborted records.
- * Returns undefined if no record was found, but the read, whose size is limited, stopped before `end`.
+ * Returns the offset of the first record that a read_committed consumer would get, or null if there are only markers and aborted records
+ * before `end`. Returns undefined if no record was found, but the read, whose size is limited, stopped before `end`.
  */
-export async function fetchHasRecords(
+export async function fetchFirstRecordOffset(
   client: KafkaClient,
   { topic, partition, offset }: TopicPartition & { readonly offset: number },
   end: number,
   signal: AbortSignal,
-): Promise<boolean | undefined> {
+): Promise<number | null | undefined> {
   const { batches, nextOffset } = await readCommittedBatches(client, { topic, partition, offset }, end, signal)
-  if (batches.some(hasRecords)) return true
-  return nextOffset >= end ? false : undefined
+  const first = batches.find(hasRecords)
+  if (first !== undefined) return Math.max(offset, isDamaged(first) ? first.firstOffset : first.header.baseOffset)
+  return nextOffset >= end ? null : undefined
 }
 
 /** Writes the abort marker of a hanging transaction, which no coordinator will write. */

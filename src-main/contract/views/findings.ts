@@ -228,7 +228,7 @@ export interface MemberDiagnosis {
   readonly stalledPartitions?: number
 }
 
-/** `offset` is the committed offset, which is the record that the group is stuck at. */
+/** `offset` is the committed offset: that of the record that the group is stuck at, or of a transaction marker before it. */
 export interface StalledPartition extends PartitionPosition {
   /** When the stall began; never earlier than the partition's assignment to the member. */
   readonly sinceMs: number

@@ -213,6 +213,23 @@ export const troubled: readonly Situation[] = [
     },
   },
   {
+    name: 'a member blocks at the record after a transaction marker',
+    isQuick: true,
+    isOtherCluster: true,
+    partitions: 1,
+    async play(stage) {
+      const member = stage.start('a', { commitsRecords: true })
+      member.blocksAt = { partition: 0, offset: 4 }
+      await (await stage.transaction([3])).commitTransaction()
+      await stage.pass(5)
+      await stage.write([100])
+      await stage.alarm('risk member-stuck', /^workers is stuck on jobs-0\./, 170)
+      await stage.pass(2)
+      expect(stage.findings[0]?.about).toMatchObject({ records: [{ offset: 4 }] })
+      expect(stage.diagnosis?.standing).toMatchObject([{ offset: 3 }])
+    },
+  },
+  {
     name: 'a transaction stays open',
     async play(stage) {
       await atWork(stage, { properties: { 'isolation.level': 'read_committed' } })

@@ -147,7 +147,7 @@ export const startedAtEnd: Check = context =>
       consumed.counts.deliveries.lastMs > 0 && context.activity.asOfMs - lastFetchMs > minStallThresholdMs + consumed.maxWaitMs
     return [...groupedBy(resets, it => it.groupId)].map(([groupId, groupResets]) => {
       const skipped = groupResets.reduce((sum, it) => sum + it.skipped, 0)
-      const restart = groupResets.find(it => 'committed' in it)
+      const restart = groupResets.find(it => it.restart)?.restart
       const texts = restart
         ? {
             sentence: `${groupId} skipped up to ${plural(skipped, 'record')} of ${consumed.topic} at a restart.`,
@@ -193,7 +193,7 @@ export function findRestartPastCommit(context: ClientContext, consumed: Consumed
     .flatMap(it => (it.partition === partition && it.sinceMs < atMs ? Math.max(it.offset, it.deliveredEnd) : []))
   const logStartOffset = context.topics.get(topic)?.startOffset?.(partition) ?? 0
   const skipped = offset - Math.max(committed, previousEnd, logStartOffset, ...receivedEnds)
-  return committed >= 0 && skipped > 0 ? { groupId, skipped, atMs, partition, committed, offset } : undefined
+  return committed >= 0 && skipped > 0 ? { groupId, skipped, atMs, restart: { partition, committed, offset } } : undefined
 }
 
 /** Returns the committed offset as one client knew it at that time, or undefined if that has been overwritten. */
@@ -213,5 +213,5 @@ function findResetToEnd(context: ClientContext, consumed: ConsumedTopic, { parti
   const groupsWithoutOffset = listCommitted(context, consumed, partition).filter(hadNoOffset)
   const [mostRecent] = groupsWithoutOffset.sort((one, other) => other.missingMs - one.missingMs)
   if (mostRecent === undefined || skipped <= 0) return undefined
-  return { groupId: mostRecent.row.groupId, skipped, atMs }
+  return { groupId: mostRecent.row.groupId, skipped, atMs, restart: undefined }
 }

@@ -68,7 +68,8 @@ function describeDeliveries({ groupId, offset, times: redeliveryCount, isEstimat
 
 /** Returns one draft, or none if the consumer is only a tool for viewing records. */
 function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPartitionCount: number): Draft[] {
-  const { clients, groupId, topic, partition, offset, times: redeliveryCount, sinceMs, lastMs } = loop
+  const { clients, groupId, topic, partition, times: redeliveryCount, sinceMs, lastMs } = loop
+  const offset = context.oddRecords.findFirstRecord?.(loop) ?? loop.offset
   // An odd record is one at or after the offset whose format is unexpected for the topic. It is a mere candidate unless something
   // shows that the consumer fails on exactly this record.
   const oddRecord = context.oddRecords.at(loop)
@@ -88,7 +89,7 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
     sentence: `${nameConsumer(context, loop)} keeps retrying ${retried} ${formatCount(offset)} of ${topic}-${partition}.`,
     evidence: joinSentences(
       certainCause?.sentence,
-      describeDeliveries(loop),
+      describeDeliveries({ ...loop, offset }),
       certainCause === undefined && joinSentences('The consumer probably fails on one of them.', oddRecord?.sentence),
       loop.alternativeGroups.length > 0 &&
         `The consumer may instead belong to ${formatList(loop.alternativeGroups)}, with the same client id and offset.`,

@@ -2,7 +2,7 @@
 // that a partition spends behind an obstacle does not count as a stall.
 // Example: a group has had a lag of 1 for a minute. A fetch shows that this offset is a commit marker, so the group is not stuck.
 // Each round of the diagnosis calls `checkObstacles`, and then `restartBlockedWaits`.
-import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
+import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { abortAfter } from '../../../base/scheduling/abort-after.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
@@ -10,6 +10,7 @@ import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { indexByPartition } from '../groups/partition-index.ts'
 import type { GroupProgress } from '../../../sampling/progress/progress.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
 type Sources = Pick<ConnectionMonitor, 'polling' | 'denials' | 'sampler'>
@@ -72,7 +73,11 @@ export class FollowedGroups {
     if (isLargeCluster) this.obstacles.expire()
     const signal = abortAfter(polling.env.timers, isLargeCluster ? largeClusterTimeoutMs : obstacleTimeoutMs, sampler.stopped)
     await Promise.all([
-      this.obstacles.checkRecords(partitionsToCheck, signal),
+      this.obstacles.checkRecords(
+        partitionsToCheck,
+        signal,
+        groups.flatMap(it => this.#listStalls(it)),
+      ),
       this.obstacles.checkTransactions({ cluster: sampler.now.value.cluster, groups }, partitionsToCheck, signal),
     ])
   }
@@ -112,6 +117,21 @@ export class FollowedGroups {
     if (progress === undefined || isAbandoned) return []
     const lags = this.#sources.sampler.group(group)?.now.lags.list() ?? []
     return lags.filter(it => (it.lag ?? 0) > 0).map(partitionLag => ({ partitionLag, progress }))
+  }
+
+  /** A stall's finding names the first record, which a marker may precede. A large cluster can afford that only for an open page. */
+  #listStalls(group: SampledGroup): PartitionLag[] {
+    const { sampler } = this.#sources
+    if (sampler.budget.isLimited && !sampler.onScreen.groups.isOpen(group.group)) return []
+    const isStalled = ({ partitionLag, progress }: LaggingPartition) => {
+      const { topic, partition, lagMs } = partitionLag
+      if ((progress.estimate ?? progress).openStalls.has(partitionName(topic, partition))) return true
+      // A stall is about to open. Its very first finding must be right, because `doctor` does not wait for another.
+      return progress.of(partitionLag)?.lastCommitMs === null && (lagMs ?? 0) >= minStallThresholdMs
+    }
+    return this.#listLagging(group)
+      .filter(isStalled)
+      .map(it => it.partitionLag)
   }
 
   #listPartitionsToCheck(group: SampledGroup): PartitionLag[] {

@@ -110,6 +110,7 @@ export class GroupExaminer {
       held: obstacles.held,
       // Whether real records follow a committed offset, and not only transaction markers.
       hasRecordsFrom: committed => !hasOnlyMarkers(lags.find(committed)) && obstacles.hasRecordsFrom(committed),
+      findFirstRecord: obstacles.findFirstRecord,
       retentionMs,
       cleanupPolicy: topic => sources.topicDetails.config(topic, 'cleanup.policy'),
     }

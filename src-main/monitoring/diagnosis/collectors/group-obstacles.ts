@@ -4,7 +4,7 @@
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { findHeldPartitions, fetchHasRecords, type HeldPartitions } from '../../../admin/transactions/open-transactions.ts'
+import { fetchFirstRecordOffset, findHeldPartitions, type HeldPartitions } from '../../../admin/transactions/open-transactions.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import type { DenialCache } from '../../../sampling/polling/denial-cache.ts'
@@ -26,8 +26,8 @@ interface ObstacleSources {
 interface RecordCheck {
   /** The partition's end offset at the time of the fetch. */
   readonly end: number
-  /** Undefined if the fetch failed. */
-  readonly hasRecords: boolean | undefined
+  /** Null if there are only markers. Undefined if the fetch failed. */
+  readonly firstRecordOffset: number | null | undefined
 }
 
 /** A lag of up to this many offsets may consist only of transaction markers. A higher one is assumed to include records. */
@@ -55,23 +55,30 @@ export class GroupObstacles {
   readonly hasRecordsFrom = (committed: Offset): boolean | undefined => {
     const end = this.#findEnd(committed)
     if (end - committed.offset > markersMax) return true
+    if (this.findFirstRecord(committed) !== undefined) return true
     const check = this.#checks.get(toOffsetKey(committed))
-    if (check?.hasRecords === true) return true
     // A check that has found no records is outdated once the partition has grown.
-    return check?.end === end ? check.hasRecords : undefined
+    return check?.end === end && check.firstRecordOffset === null ? false : undefined
   }
 
-  /** Fetches from the committed offsets of stalled groups, and stores the results for `hasRecordsFrom`. */
-  async checkRecords(stalled: readonly Offset[], signal: AbortSignal): Promise<void> {
+  /** The offset of the first record from the committed offset on, if it has been fetched. */
+  readonly findFirstRecord = (committed: Offset): number | undefined =>
+    this.#checks.get(toOffsetKey(committed))?.firstRecordOffset ?? undefined
+
+  /** Fetches from the committed offsets of stalled groups. A high lag surely has records, so it is fetched only if it is also in `toName`. */
+  async checkRecords(stalled: readonly Offset[], signal: AbortSignal, toName: readonly Offset[] = []): Promise<void> {
     const { client, denials, fetchesMax } = this.#sources
-    const stalledByKey = new Map(stalled.map(it => [toOffsetKey(it), it]))
+    const stalledByKey = new Map([...stalled, ...toName].map(it => [toOffsetKey(it), it]))
     this.#checks = new Map([...this.#checks].filter(([key]) => stalledByKey.has(key)))
-    const uncheckedOffsets = [...stalledByKey.values()].filter(it => this.#needsFetch(it))
+    const keysToName = new Set(toName.map(toOffsetKey))
+    const uncheckedOffsets = [...stalledByKey].flatMap(([key, it]) =>
+      this.#needsFetch(it) || (keysToName.has(key) && !this.#checks.has(key)) ? it : [],
+    )
     await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async committed => {
       const end = this.#findEnd(committed)
-      const read = () => fetchHasRecords(client, committed, end, signal)
-      const hasRecords = await denials.guard(`Fetch ${committed.topic}`, read).catch(() => undefined)
-      if (!signal.aborted) this.#checks.set(toOffsetKey(committed), { end, hasRecords })
+      const read = () => fetchFirstRecordOffset(client, committed, Math.min(end, committed.offset + markersMax + 1), signal)
+      const firstRecordOffset = await denials.guard(`Fetch ${committed.topic}`, read).catch(() => undefined)
+      if (!signal.aborted) this.#checks.set(toOffsetKey(committed), { end, firstRecordOffset })
     })
   }
 

@@ -24,7 +24,12 @@ interface Inspection {
   readonly startedMs: number
   done: Promise<unknown>
   /** Holds the previous inspection's result until this one is `done`. */
-  oddRecord: OddRecord | undefined
+  result: InspectionResult | undefined
+}
+
+interface InspectionResult {
+  readonly oddRecord: OddRecord | undefined
+  readonly firstRecordOffset: number | undefined
 }
 
 /** Loads the registry's `subjects`, and returns them with `readFormats`, which determines the format of each record's key and value. */
@@ -60,7 +65,11 @@ export class RecordInspector implements OddRecords {
   }
 
   at(stop: Stop): OddRecord | undefined {
-    return this.#inspections.get(toStopKey(stop))?.oddRecord
+    return this.#inspections.get(toStopKey(stop))?.result?.oddRecord
+  }
+
+  findFirstRecord(stop: Stop): number | undefined {
+    return this.#inspections.get(toStopKey(stop))?.result?.firstRecordOffset
   }
 
   /** Inspects the stops that are due, and waits at most `withinMs`. Slower inspections continue in the background. */
@@ -85,9 +94,10 @@ export class RecordInspector implements OddRecords {
   }
 
   #startInspection(stop: Stop, openReader: OpenReader): Inspection {
-    const inspection: Inspection = { startedMs: this.#time.clock.nowMs(), oddRecord: this.at(stop), done: Promise.resolve() }
-    const storeResult = (oddRecord: OddRecord | undefined) => {
-      inspection.oddRecord = oddRecord
+    const previousResult = this.#inspections.get(toStopKey(stop))?.result
+    const inspection: Inspection = { startedMs: this.#time.clock.nowMs(), result: previousResult, done: Promise.resolve() }
+    const storeResult = (result: InspectionResult | undefined) => {
+      inspection.result = result
     }
     const keepPreviousResult = () => undefined
     inspection.done = this.#examine(stop, openReader).then(storeResult, keepPreviousResult)
@@ -113,7 +123,7 @@ export class RecordInspector implements OddRecords {
       .map(({ stop }) => stop)
   }
 
-  async #examine(stop: Stop, openReader: OpenReader): Promise<OddRecord | undefined> {
+  async #examine(stop: Stop, openReader: OpenReader): Promise<InspectionResult | undefined> {
     const { subjects, readFormats } = await openReader()
     // If the consumer has disconnected without a sign of failure, a record is only odd if it contradicts the schema registry.
     // No record can contradict an empty registry, so the records need not be read.
@@ -130,12 +140,16 @@ export class RecordInspector implements OddRecords {
     const failedRegistryRequests = registryTraffic.activity('all', this.#time.clock.nowMs())
     // The schemas that clients have requested by id, but that the registry does not have.
     const missedSchemas = new Set(failedRegistryRequests.flatMap(it => findMissedSchema(it) ?? []))
-    return findOddRecord(stop, await readFormats(topic, records), {
+    const firstRecordOffset = laterRecords.find(it => it.control === null)?.offset
+    // After an exit, the record before the committed offset is a suspect too, so that offset must stay.
+    const recordStop = stop.exit === undefined ? { ...stop, offset: firstRecordOffset ?? offset } : stop
+    const oddRecord = findOddRecord(recordStop, await readFormats(topic, records), {
       subjects,
       // Whether any client has fetched a schema by its id, which shows that the registry is in use.
       hasServedIds: registryTraffic.hasServedIds,
       missedSchemas,
     })
+    return { oddRecord, firstRecordOffset }
   }
 }
 

@@ -45,6 +45,8 @@ export interface GroupInput {
   readonly rebalances?: readonly Rebalance[] | undefined
   /** Whether a record follows this offset, and not only transaction markers and aborted records. Undefined if unknown. */
   readonly hasRecordsFrom?: (partition: TopicPartition & { readonly offset: number }) => boolean | undefined
+  /** The offset of that record. Undefined if unknown. */
+  readonly findFirstRecord?: (partition: TopicPartition & { readonly offset: number }) => number | undefined
   readonly cleanupPolicy?: (topic: string) => string | null | undefined
   /** Undefined if it is unknown, or if the topic keeps its records. */
   readonly retentionMs?: (topic: string) => number | undefined

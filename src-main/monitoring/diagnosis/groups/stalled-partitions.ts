@@ -170,7 +170,7 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
   const sinceMs = context.nowMs - stalledMs
   const start = dateFrom(context, sinceMs)
   const names = stalled.map(it => it.name)
-  const positions = stalled.map(toPartitionPosition)
+  const positions = stalled.map(toPartitionPosition).map(it => ({ ...it, offset: context.findFirstRecord?.(it) ?? it.offset }))
   const ownerIds = new Set(stalled.map(it => it.memberId))
   const members = context.members.filter(it => ownerIds.has(it.member.memberId))
   // The rebalance that assigned the partitions may have been detected a little after the stall began.

@@ -65,6 +65,8 @@ export interface OddRecord {
 
 export interface OddRecords {
   at(stop: Stop): OddRecord | undefined
+  /** The offset of the first record from the stop on, which transaction markers may precede. Undefined if unknown. */
+  findFirstRecord?(stop: Stop): number | undefined
 }
 
 export const noOddRecords: OddRecords = { at: () => undefined }

@@ -61,6 +61,24 @@ it('remembers the waits for the last eight commits', () => {
   expect(waits?.map(it => it.fromMs / 1_000)).toEqual([2, 3, 4, 5, 6, 7, 8, 9])
 })
 
+it('forgets the consume rate when only a transaction marker is left', () => {
+  const progress = track([
+    [0, 959, 1_000],
+    [10, 999, 1_000],
+  ])
+  const partitions = [{ ...orders, offset: 999, lag: 1, isBehind: false }]
+  expect(progress.rates()?.consumed).toBe(4)
+  expect(
+    track(
+      [
+        [20, 999, 1_000, { partitions }],
+        [30, 999, 1_000, { partitions }],
+      ],
+      progress,
+    ).rates(),
+  ).toBeUndefined()
+})
+
 it.each<[string, number, number[], number | undefined]>([
   ['is unknown before the first commit', 10, [0, 0], undefined],
   ['covers the last 30 s', 10, [0, 700, 730, 740, 760], 2],
