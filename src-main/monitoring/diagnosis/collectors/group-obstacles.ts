@@ -24,7 +24,7 @@ interface ObstacleSources {
 
 /** The result of fetching from a committed offset. */
 interface RecordCheck {
-  /** The partition's end offset at the time of the fetch. */
+  /** Where the fetched range ended: at the partition's end offset, unless the lag was high. */
   readonly end: number
   /** Null if there are only markers. Undefined if the fetch failed. */
   readonly firstRecordOffset: number | null | undefined
@@ -71,22 +71,24 @@ export class GroupObstacles {
     const stalledByKey = new Map([...stalled, ...toName].map(it => [toOffsetKey(it), it]))
     this.#checks = new Map([...this.#checks].filter(([key]) => stalledByKey.has(key)))
     const keysToName = new Set(toName.map(toOffsetKey))
-    const uncheckedOffsets = [...stalledByKey].flatMap(([key, it]) =>
-      this.#needsFetch(it) || (keysToName.has(key) && !this.#checks.has(key)) ? it : [],
-    )
+    const uncheckedOffsets = [...stalledByKey.values()].filter(it => this.#needsFetch(it, keysToName.has(toOffsetKey(it))))
     await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async committed => {
-      const end = this.#findEnd(committed)
-      const read = () => fetchFirstRecordOffset(client, committed, Math.min(end, committed.offset + markersMax + 1), signal)
+      const end = this.#findFetchEnd(committed)
+      const read = () => fetchFirstRecordOffset(client, committed, end, signal)
       const firstRecordOffset = await denials.guard(`Fetch ${committed.topic}`, read).catch(() => undefined)
       if (!signal.aborted) this.#checks.set(toOffsetKey(committed), { end, firstRecordOffset })
     })
   }
 
-  /** Once a record has been found, that result stays valid. Any other result is valid only until the partition grows. */
-  #needsFetch(committed: Offset): boolean {
-    if (this.hasRecordsFrom(committed) === true) return false
+  /** Once a record has been found, that result stays valid. Any other is valid until the partition grows within the range that is fetched. */
+  #needsFetch(committed: Offset, mustName: boolean): boolean {
+    const isKnown = mustName ? this.findFirstRecord(committed) !== undefined : this.hasRecordsFrom(committed) === true
     const lastCheck = this.#checks.get(toOffsetKey(committed))
-    return lastCheck?.end !== this.#findEnd(committed)
+    return !isKnown && lastCheck?.end !== this.#findFetchEnd(committed)
+  }
+
+  #findFetchEnd(committed: Offset): number {
+    return Math.min(this.#findEnd(committed), committed.offset + markersMax + 1)
   }
 
   /** Looks for open transactions in the topics on which groups are stalled, and stores the affected partitions in `held`. */
