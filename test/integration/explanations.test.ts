@@ -27,6 +27,9 @@ it('explains in doctor what clients that have exited did to their topics, and fa
   await expect.poll(() => explain('ordres')).toMatch(/^why nothing: ordres was auto-created .* similarly named orders/m)
   await expect.poll(() => explain('orders')).toContain('[keyless-records]')
   await expect.poll(() => explain('prices')).toContain('compaction skips the active segment until')
+  // The explanation of added partitions answers two questions.
+  await admin.createPartitions({ topicPartitions: [{ topic: 'prices', count: 2 }] })
+  expect((await explain('prices')).match(/\[metadata-age]/g)).toHaveLength(1)
   expect(await explain('nowhere')).toContain('No topic named nowhere is known.')
 
   expect(await explain('orders')).toMatch(/shop sent 2 records to orders.*\n.*Usual suspects with kafkajs/)

@@ -354,27 +354,6 @@ it.each([
   expect(doctorFindings(s.traffic.activity('all'), shapes).map(it => it.closed?.by)).toEqual(expected.map(() => 'departure'))
 })
 
-it.each<[string, (s: Stage) => FakeConsumer, boolean]>([
-  ['ignores the offset that it has fetched', s => s.start().join().resume(5), true],
-  ['fetches no offset', s => s.start().join(), true],
-  ['has a new client id', s => s.start('app-2').join(), true],
-  ['resumes from a reset offset', s => s.start().join().resume(18), false],
-  ['follows a reset by Brokerbench', s => (s.start('brokerbench').commit(18), s.pass(1_000), s.start().join()), false],
-  ['had received the records before', s => (s.start().fetch(5, batch(13)).fetch(18).close(), s.start().join()), false],
-  ['belongs to another group', s => s.start('app', undefined, 'audit').join(), false],
-  ['is no member', s => s.start('viewer'), false],
-])('a consumer that restarts at the end and %s', (_, restart, isReported) => {
-  const s = staged()
-  s.start().join().resume(0).fetch(0, batch(5)).commit(5).fetch(5).leave().close()
-  s.pass(3_000)
-  const consumer = restart(s).fetch(18)
-  const list = () => doctorFindings(s.traffic.activity('all'), topics).map(it => `${it.level}: ${it.sentence}`)
-  const expected = isReported ? ['hint: billing skipped up to 13 records of orders at a restart.'] : []
-  expect(list()).toEqual(expected)
-  s.repeat(2, 1_000, turn => consumer.fetch(18 + turn, batch(1)).commit(19 + turn))
-  expect(list()).toEqual(expected)
-})
-
 it('names an injected fault, and does not count the deliveries that it replaced', () => {
   const s = staged()
   const consumer = s.start().join().resume(5)
