@@ -302,15 +302,6 @@ it('takes seeks back for a deliberate delay, unless the record is odd', () => {
   expect(found(9)).toMatchObject([{ level: 'risk', evidence: expect.stringContaining('one of them. It is odd.') }])
 })
 
-it('names the record after the transaction marker at which a consumer keeps restarting', () => {
-  const s = staged()
-  s.repeat(8, 3_000, () => s.start().resume(5).fetch(5, marker(7, true), batch(9)).close())
-  const oddRecords = { at: () => undefined, findFirstRecord: () => 6 }
-  expect(doctorFindings(s.traffic.activity('all'), topics, { oddRecords })).toMatchObject([
-    { sentence: 'app keeps retrying offset 6 of orders-0.', about: { records: [{ offset: 6 }] } },
-  ])
-})
-
 it('does not recommend read_committed to a consumer that has switched to it', () => {
   const s = staged()
   const consumer = s.start().fetch(0, batch(3, 'none', 7), marker(7, false))

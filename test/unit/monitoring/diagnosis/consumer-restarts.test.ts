@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
-import { batch, type FakeConsumer } from '../../../helpers/fakes/fake-consumer.ts'
+import { batch, type FakeConsumer, marker } from '../../../helpers/fakes/fake-consumer.ts'
 import { type Stage, staged, topics } from './client-stage.ts'
 
 it.each<[string, (s: Stage) => FakeConsumer, boolean]>([
@@ -22,4 +22,13 @@ it.each<[string, (s: Stage) => FakeConsumer, boolean]>([
   expect(list()).toEqual(expected)
   s.repeat(2, 1_000, turn => consumer.fetch(18 + turn, batch(1)).commit(19 + turn))
   expect(list()).toEqual(expected)
+})
+
+it('names the record after the transaction marker at which a consumer keeps restarting', () => {
+  const s = staged()
+  s.repeat(8, 3_000, () => s.start().resume(5).fetch(5, marker(7, true), batch(9)).close())
+  const oddRecords = { at: () => undefined, findFirstRecord: () => 6 }
+  expect(doctorFindings(s.traffic.activity('all'), topics, { oddRecords })).toMatchObject([
+    { sentence: 'app keeps retrying offset 6 of orders-0.', about: { records: [{ offset: 6 }] } },
+  ])
 })
