@@ -167,9 +167,18 @@ const isUnixTime = ({ name, value }: Field): boolean =>
   (/(?:[tT]ime(?:stamp)?|_at|At|_ts|Second|^created|^updated)$/.test(name) && /^\d{9}[\d.]*$/.test(value)) ||
   (/(?:Ms|Millis|_ms|_millis)$/.test(name) && /^\d{13}$/.test(value))
 
+/**
+ * A Unix timestamp that starts a line, as in the logs of librdkafka, Squid and Nagios. Only its fraction or its brackets tell it from an
+ * id. The text after it must not be the end of a range, or an amount to add.
+ */
+const leadingUnixTime =
+  /^(?:%\d\|(\d{10}\.\d+)\||(?:(\d{10}\.\d{3,9})|\[(\d{10}(?:\.\d+)?)\]) (?!(?:to|until|through|and|plus|minus) |\d{10})[\w[]\S* \S+ \S)/i
+
 /** Prefers a time that precedes all fields, then the log's own timestamp field, and then the first time anywhere. */
 export function findTimeInLine(pasted: string, options: TimeParseOptions): Found {
   const line = pasted.replaceAll(/\s+/g, ' ').trim()
+  const unixTime = leadingUnixTime.exec(line)?.slice(1).join('')
+  if (unixTime !== undefined) return { date: unixTime, time: '', note: describeChoice({ date: unixTime, time: '' }) }
   const fields = listFields(line)
   const head = removeDecoration(line.slice(0, fields[0]?.index))
   if (dateAndClock.test(head) || clockAfterLevel.test(head)) return findInText(removeDecoration(line))

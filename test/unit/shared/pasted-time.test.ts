@@ -31,6 +31,9 @@ it.each([
   ['{"observedTimeUnixNano":"1793696460000000000","timeUnixNano":"1793696400500000000"}', '09:00:00.500'],
   ['{"id":1793690000,"created":1793696400}', '09:00'],
   ['{"retention_ms":1209600000,"sent_ms":1793696400500}', '09:00:00.500'],
+  ['%3|1793696400.125|FAIL|rdkafka#producer-1| [thrd:main]: Connect failed (after 2ms)', '09:00:00.125'],
+  ['1793696400.125     45 192.0.2.1 TCP_MISS/503 GET http://shop.example/?due=2026-12-01T00:00:00Z', '09:00:00.125'],
+  ['[1793696400] SERVICE ALERT: web-1;HTTP;CRITICAL', '09:00'],
   ['msg=sent startTimeMs=1793696400500', '09:00:00.500'],
   ['level=warn date=2026-11-03 time=09:00:00 tz="-0500" msg="late"', '14:00'],
 ])('reads %s', (text, utc) => {
@@ -83,6 +86,10 @@ it.each([
   '2026-11-03 09:00 to 10:00 or so',
   'UTC 2026-11-03 09:00:00 up and running',
   '2024 Nov 3 09:00:00 switch up',
+  '1793696400 was not delivered',
+  '1793696400.125 to 10:00 or so',
+  '1793696400.125 + 5 min',
+  '1793696400.125 1793696460.125',
 ])('rejects %j', text => {
   expect(parseFrom(text, newYear)).toHaveProperty('problem')
 })
