@@ -53,9 +53,21 @@ describe('a row of several topics', () => {
       { order: 'ORD-1', template: 'thanks', batch: { items: [{ item: { status: 'REFUSED' } }] } },
       ['thanks', 'ORD-1'],
     ],
+    [
+      'message, if its type is only a level',
+      { object: { name: 'ORD-1' }, reason: 'BackOff', message: 'Restarting the container', type: 'Warning' },
+      ['Warning', 'Restarting the container', 'ORD-1'],
+    ],
+    ['status, whatever its type', { order: 'ORD-1', message: 'Hello', type: 'normal', status: 'LOST' }, ['LOST', 'ORD-1']],
+    ['type, if that is no level', { order: 'ORD-1', message: 'Happy birthday', type: 'GiftAdded' }, ['GiftAdded', 'ORD-1']],
     ['first other field', { order: 'ORD-1', template: 'thanks', address: { state: 'TX' } }, ['thanks', 'ORD-1']],
   ])('leads with its %s, and then the match', (_, value, texts) => {
     expect(listTexts(value)?.slice(0, texts.length)).toEqual(texts)
+  })
+
+  it('leads with the match if a column already says what happened', () => {
+    const record = createRow({ note: 'Leave it at the door', order: 'ORD-1', status: 'FAILED' }, { topic: 'events' })
+    expect(listValuePreview(record, { ...noOptions, inColumns: ['status'] }, id)?.[0]?.text).toBe('ORD-1')
   })
 
   it('leads with the type in a header', () => {

@@ -93,7 +93,15 @@ export function listValuePreview(row: RecordRow, options: PreviewOptions, highli
   const sorted = sortFields(row, listed, options.constants, isInSet ? null : highlight)
   const repeats = sorted.filter(isRepeat)
   const ranked = [...sorted.filter(field => !repeats.includes(field)), ...repeats]
-  return isInSet ? insertIdentity(row, ranked, findIdentity(row, ranked, options, highlight)) : ranked
+  if (!isInSet) return ranked
+  const identity = findIdentity(row, ranked, options, highlight)
+  // If columns already say what happened, an arbitrary first field would only push the match out of view.
+  const isSummedUpInColumns =
+    value.some(field => isHeadline(row, field) && options.inColumns.includes(field.path)) &&
+    !ranked.some(field => field.role === 'operation' || field.role === 'change' || isHeadline(row, field))
+  return identity !== undefined && isSummedUpInColumns
+    ? [identity, ...ranked.filter(field => field !== identity)]
+    : insertIdentity(row, ranked, identity)
 }
 
 /** A part of the record that is not among the value's fields, and so has no path. */

@@ -110,9 +110,16 @@ function labelFields({ fields, payloadDepth }: ValueOutline): RowField[] {
 
 export const isLogPart = (headline: Headline | undefined): boolean => headline === 'level' || headline === 'message'
 
+const levelWord = /^(?:trace|debug|info|normal|notice|warn(?:ing)?|error|fatal|critical)$/i
+
 /** Of several fields with the same headline, the outermost has it. */
 function listHeadlines(fields: readonly OutlineField[]): (Headline | undefined)[] {
-  const found = fields.map(findHeadline)
+  const named = fields.map(findHeadline)
+  // Beside a message, a type such as `Warning` is only its level, and does not say what happened.
+  const needsMessage = named.includes('message') && !named.some(it => it === 'level' || it === 'status' || it === 'outcome')
+  const found = fields.map((field, index) =>
+    needsMessage && named[index] === 'type' && field.level === 0 && levelWord.test(field.text) ? 'level' : named[index],
+  )
   const isLog = found.includes('level') && found.includes('message')
   const isOutermost = ({ level }: OutlineField, index: number) =>
     fields.every((other, at) => found[at] !== found[index] || other.level > level || (other.level === level && at >= index))
