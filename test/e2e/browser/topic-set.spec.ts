@@ -68,6 +68,19 @@ test('follows an order through all topics', async ({ page, serve }) => {
     await expect(page.getByText(`The longest wait was 900 ms, from ${payments} to ${shipments}.`)).toBeVisible()
   })
 
+  await test.step('keeps a match that is cut off out of the padding', async () => {
+    const mark = cells(page, 'value').locator('mark').first()
+    const tagInPadding = await mark.evaluate(element => {
+      const cell = element.closest('[role=gridcell]') as HTMLElement
+      const { x, y, width, height } = element.getBoundingClientRect()
+      cell.style.maxWidth = `${x + width / 2 - cell.getBoundingClientRect().x}px`
+      const tag = document.elementFromPoint(cell.getBoundingClientRect().right - 4, y + height / 2)?.tagName
+      cell.style.maxWidth = ''
+      return tag
+    })
+    expect(tagInPadding).toBe('DIV')
+  })
+
   await test.step('searches again for the same id, and not in its tab for a similar one', async () => {
     const find = async (text: string) => {
       await showPage(page, '#/local/overview')
