@@ -79,6 +79,7 @@ it('names the topics that it has read in part, and adds the matches of the rest 
   bridge.emit('topicSet.scan', plannedEnd)
   await screen.findByText(/^The topic clicks was searched only in part, which leaves out up to 5,000 records \(about 1/)
   expect(screen.queryByRole('button', { name: 'Search newer records' })).toBeNull()
+  screen.getByTitle('1 found in 10 records')
   await user.click(screen.getByRole('button', { name: 'Search the rest' }))
   await waitFor(() => expect(bridge.inputs('topicSet.scan')[1]).toMatchObject({ ranges: [rest], plan: { extent: 'range' } }))
   bridge.emit('topicSet.scan', { kind: 'hits', rows: [{ ...match, topic: 'clicks' }] })
@@ -128,6 +129,7 @@ it('finishes without the topics that failed, names all of them, and keeps the lo
   await screen.findByText(/^Done, except for 5 topics/)
   screen.getByText(/The longest wait was 40 ms.*may have further matches/)
   screen.getByText('a, b, c, d, e')
+  screen.getByTitle(/^2 found in \d+ records?$/)
 })
 
 it('continues a search while its page is unmounted, and cancels it with its tab', async () => {

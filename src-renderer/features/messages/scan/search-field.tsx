@@ -9,7 +9,7 @@ import type { Messages } from '../use-messages.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'
 import { cancelScan } from './scan-runs.ts'
-import { countMatches, computeProgress, type ScanState, totals } from './scan-state.ts'
+import { countMatches, computePlannedProgress, hasSkippedTopics, type ScanState, totals } from './scan-state.ts'
 import { listRecentSearches, shortenLabel, toTopicKey } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
 import { canSearch, applyEdit, mustWaitForEnter } from './search.ts'
@@ -144,7 +144,7 @@ function isWholeQueryApplied({ searching: { search, scan }, unsubmittedText, mat
 function renderScanCount(state: ScanState) {
   const hasReportedProgress = state.remaining !== null
   if (!hasReportedProgress && state.rows.length === 0) return null
-  const isScanComplete = computeProgress(state) === 1
+  const isScanComplete = computePlannedProgress(state) === 1 || hasSkippedTopics(state)
   const detail = labels.among(totals(state).scanned, isScanComplete)
   return <CountLabel count={countMatches(state)} unit={labels.found} detail={detail} />
 }
