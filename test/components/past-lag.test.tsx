@@ -8,6 +8,7 @@ import { TimeChart } from '../../src-renderer/charts/time-chart.tsx'
 import { PastLagNote } from '../../src-renderer/common/monitoring/past-lag-note.tsx'
 import { usePastLag, usePastLags } from '../../src-renderer/common/monitoring/use-past-lag.ts'
 import { LagExplanationPanel } from '../../src-renderer/features/groups/lag/lag-explanation-panel.tsx'
+import { texts } from '../../src-renderer/features/groups/texts.ts'
 import { useWaitingRecords } from '../../src-renderer/features/groups/waiting-records.tsx'
 import { TimelinePage } from '../../src-renderer/features/timeline/timeline-page.tsx'
 import { findActiveRoute, openPage, toScope, useTabs } from '../../src-renderer/navigation/tabs.ts'
@@ -189,11 +190,19 @@ it('explains a linked range with what led up to it', async () => {
   await renderComponent(<Explanation />, {
     [stream]: rebuildIncident,
     'findings.group': null,
-    'groups.stands': [],
     'timeline.window': noEvents,
   })
   await screen.findByText('a-1 left')
   await screen.findByText(/1 partition stalled, for up to 5 min/)
+  screen.getByText(texts.explanation.openRecord)
+})
+
+it('does not offer the record of a stall if it has been deleted', async () => {
+  const respond = (range: typeof zoom) =>
+    rebuildIncident(range).map(past => ({ ...past, stalls: past.stalls.map(it => ({ ...it, isDeleted: true as const })) }))
+  await renderComponent(<Explanation />, { [stream]: respond, 'findings.group': null, 'timeline.window': noEvents })
+  await screen.findByText(/1 partition stalled/)
+  expect(screen.queryByText(texts.explanation.openRecord)).toBeNull()
 })
 
 it('leads from a timeline without events to the group’s rebuilt past', async () => {

@@ -2,12 +2,12 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { limitPartitions } from '../../shared/lag-partitions.ts'
 import { listFetchLags } from '../../monitoring/applications/fetch-lags.ts'
-import { loadPastLag, loadWaitingRecords, watchPastLag } from '../../monitoring/past-lag/past-lag.ts'
+import { loadAccount, loadPastLag, loadWaitingRecords, watchPastLag } from '../../monitoring/past-lag/past-lag.ts'
 import { rebuildHistory } from '../../monitoring/past-lag/rebuild-history.ts'
 import type { Workbench } from '../workbench.ts'
 
 type LagCall =
-  `groups.${'lagLines' | 'fetchLags' | 'stands' | 'lagHistory' | 'watchPastLag' | 'pastLag' | 'rebuildHistory' | 'waitingAt'}`
+  `groups.${'lagLines' | 'fetchLags' | 'stands' | 'lagHistory' | 'watchPastLag' | 'pastLag' | 'account' | 'rebuildHistory' | 'waitingAt'}`
 
 const firstPollTimeoutMs = 5_000
 
@@ -41,6 +41,7 @@ export function lagHandlers({ clusters, host, monitors, nowMs }: Workbench): Pic
     },
     'groups.watchPastLag': (request, { signal }) => watchPastLag(monitors.of(request.connection), request, signal),
     'groups.pastLag': (request, { signal }) => loadPastLag(monitors.of(request.connection), request, signal),
+    'groups.account': (request, { signal }) => loadAccount(monitors.of(request.connection), request, signal),
     'groups.rebuildHistory': ({ connection, ...request }, { signal }) =>
       rebuildHistory(clusters.client(connection), request, signal),
     'groups.waitingAt': (request, { signal }) => loadWaitingRecords(monitors.of(request.connection), request, signal),

@@ -53,7 +53,7 @@ interface Server {
   send(request: ControlRequest, signal: AbortSignal, onItem: (item: never) => void): Promise<unknown>
 }
 
-const groupOperations = new Set(['findings.group', 'groups.pastLag', 'groups.lagHistory'])
+const groupOperations = new Set(['findings.group', 'groups.account'])
 const recordHistoryOperations = new Set(['records.explain', 'trace.downstream'])
 
 /** Returns the app that runs an operation best. The command's own process runs it if there is none. */
@@ -98,7 +98,7 @@ export function createCommandWorkbench(context: ClusterContext, transports: Tran
     const bootstrap = cluster.saved?.bootstrap ?? hostBootstrap ?? cluster.addresses.map(it => `${it.host}:${it.port}`)
     return {
       connection: server?.connection ?? cluster.saved?.id ?? openedConnection,
-      isSampledByApp: chooseApp('groups.lagHistory', resolved, version) !== undefined,
+      isSampledByApp: chooseApp('groups.account', resolved, version) !== undefined,
       isServedByApp: server !== undefined,
       address: { bootstrap, clusterId: host?.clusterId ?? cluster.clusterId ?? null },
       call: async (name, input) => (await send(name, input, signal, () => undefined)) as never,

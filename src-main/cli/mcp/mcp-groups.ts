@@ -6,6 +6,7 @@ import { knownRecords, sumLags, toPartitionLag } from '../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../monitoring/diagnosis/groups/diagnose-group.ts'
+import { findHighest } from '../../sampling/lag-history/lag-series.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'
 import { formatVerdict } from '../own/lag/group-diagnoses.ts'
 import { summarizeHistory, toJsonPoint, toJsonSummary } from '../own/lag/history-output.ts'
@@ -157,11 +158,12 @@ export const groupLagHistory = tool({
   name: 'group_lag_history',
   title: "Read a group's past lag",
   description:
-    "A group's past lag, rates, stalls, membership changes and resets, even if nothing was watching. Each sample has the highest lag and the average rates of one interval. The notes say what is unknown or estimated.",
+    "A group's past lag, rates, stalls, lost records, membership changes and resets, even if nothing was watching. Start with omitSamples: the samples are most of the result, and are only needed for lag and rates over time. Each sample has the highest lag and the average rates of one interval. The notes say what is unknown or estimated.",
   input: {
     group: groupName,
     since: z.string().describe('a duration or a time: 6h, 14:00 or 2026-01-31 08:00'),
     until: z.string().optional().describe('a time; now by default'),
+    omitSamples: z.boolean().optional().describe('recommended: returns only the sample with the highest lag, as peak'),
     maxDownloadBytes: z
       .number()
       .int()
@@ -177,22 +179,22 @@ export const groupLagHistory = tool({
     notes: z.array(z.looseObject({})),
     remainingBytes: z.number().nullable(),
     warnings: z.array(z.string()),
+    peak: z.looseObject({}).nullable(),
     intervalMs: z.number(),
     samples: z.array(z.looseObject({ time: z.string(), lag: z.number().nullable(), lagKind: z.string() })),
   },
   effect: 'reads',
-  async run({ group, maxDownloadBytes: bytesMax = null, ...times }, cluster, onNote) {
+  async run({ group, omitSamples, maxDownloadBytes: bytesMax = null, ...times }, cluster, onNote) {
     const range = parseHistoryRange(times, { timeZone: localTimeZone(), nowMs: Date.now() }, onNote)
     const past = await readGroupHistory(
       { app: cluster.isSampledByApp ? cluster : undefined, rebuild: request => cluster.call('groups.rebuildHistory', request) },
       { fromMs: Math.max(0, range.fromMs), toMs: range.toMs, group, bytesMax },
     )
     const { intervalMs, points } = summarizeHistory(past, historyRowsMax)
-    return {
-      about: { ...toJsonSummary(past, historyRowsMax), intervalMs },
-      rows: points.map(toJsonPoint),
-      rowsAre: 'samples',
-      link: { page: ['group', group], from: String(Math.floor(past.fromMs)), until: String(Math.ceil(past.toMs)) },
-    }
+    const summary = toJsonSummary(past, historyRowsMax)
+    const link = { page: ['group', group], from: String(Math.floor(past.fromMs)), until: String(Math.ceil(past.toMs)) }
+    if (!omitSamples) return { about: { ...summary, intervalMs }, rows: points.map(toJsonPoint), rowsAre: 'samples', link }
+    const peak = findHighest(points)
+    return { about: { ...summary, peak: peak === undefined ? null : toJsonPoint(peak) }, link }
   },
 })

@@ -51,6 +51,9 @@ const pastLagRequest = onGroup.extend({
   bytesMax: z.number().min(0).nullable().default(null),
 })
 
+/** With `isAccount`, stalls, skips, commits and events also cover the periods that were sampled. */
+const watchPastLagRequest = pastLagRequest.extend({ isAccount: internalField(z.boolean()) })
+
 /** A null group selects all groups. */
 const stallsRequest = onConnection.extend({
   group: z.string().max(10_000).nullable().default(null),
@@ -129,10 +132,16 @@ export const groupsCalls = {
   'groups.changeSetting': call<null>()(changeSettingRequest, { writes: true }),
   'groups.lagHistory': call<LagHistory>()(lagHistoryRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** Rebuilds the periods that were not sampled, newest first. Each item replaces the previous one, and the last has `isDone`. */
-  'groups.watchPastLag': stream<PastLag>()(pastLagRequest, { writes: false }),
+  'groups.watchPastLag': stream<PastLag>()(watchPastLagRequest, { writes: false }),
   /** The last item of `groups.watchPastLag`. */
   'groups.pastLag': call<PastLag>()(pastLagRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
-  /** Rebuilds the whole range from the group's commits, including the periods that were sampled. */
+  /** A group's account of a range, with both its sampled and its rebuilt lag. */
+  'groups.account': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, {
+    writes: false,
+    internal: true,
+    transports: ['cli', 'mcp'],
+  }),
+  /** The account from the group's commits alone, which starts no sampling. */
   'groups.rebuildHistory': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, {
     writes: false,
     internal: true,

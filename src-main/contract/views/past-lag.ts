@@ -7,7 +7,7 @@ export interface TimeRange {
   readonly toMs: number
 }
 
-/** Everything that has been rebuilt of a range so far. */
+/** Everything that has been rebuilt of a range so far. In a group's *account*, all but `history` also covers the sampled periods. */
 export interface PastLag extends TimeRange {
   /** Only rebuilt samples, oldest first. None lies in a period that was sampled. */
   readonly history: LagHistory
@@ -45,6 +45,11 @@ export interface SkippedRecords {
   readonly recordsMax: number
   /** The jump is still to come: at `atMs`, the committed offset was below the log start. */
   readonly isPending?: true
+  /**
+   * Set if sampling saw that this many records were deleted before the group had committed them.
+   * @internal
+   */
+  readonly deletedRecords?: number
 }
 
 export interface PastGroupEvent {
@@ -53,6 +58,11 @@ export interface PastGroupEvent {
   readonly kind: 'joined' | 'left' | 'rebalanced' | 'reset'
   /** For example, `billing-2 left (3 → 2 members)`. */
   readonly summary: string
+  /**
+   * Set if the group was being sampled then, so the timeline may have the same event.
+   * @internal
+   */
+  readonly wasSampled?: true
 }
 
 /** A period in which some or all series could not be rebuilt. */

@@ -1,12 +1,13 @@
-// The entry point: finds the periods that were not sampled, and rebuilds those that the lag history does not have yet.
+// The entry point: rebuilds the periods of a range that the lag history does not have yet.
 import { setMaxListeners } from 'node:events'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { orCancelled, throwIfCancelled } from '../../../broker-core/client/cancel.ts'
+import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import { badInput, notFound } from '../../base/failures.ts'
 import { oncePer } from '../../base/once.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import { watched } from '../../base/scheduling/watch.ts'
-import type { LagHistory } from '../../contract/views/groups.ts'
+import type { LagHistory, Stall } from '../../contract/views/groups.ts'
 import type { PastLag, PastOmission, TimeRange, WaitingRecords } from '../../contract/views/past-lag.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { toLagHistory } from '../../sampling/lag-history/lag-queries.ts'
@@ -16,6 +17,7 @@ import { encodePartitionLags, encodePartitionList } from '../../sampling/lag-his
 import { fillGaps, isInRange, listKnownPeriods } from '../../shared/past-lag.ts'
 import { hourMs, minuteMs } from '../../shared/time/time-units.ts'
 import { waitForFirstSample } from '../large-group.ts'
+import { overlaySampled } from './account.ts'
 import { loadGroupPast, readGroupPast } from './commits/commit-log.ts'
 import { EndOffsetLookup } from './end-offsets/end-offset-lookup.ts'
 import type { GroupPast } from './commits/group-past.ts'
@@ -38,6 +40,8 @@ const evidenceMs = 5 * minuteMs
 interface PastLagRequest extends TimeRange {
   readonly group: string
   readonly bytesMax: number | null
+  /** Also reads the commits of the sampled periods: see `account.ts`. */
+  readonly isAccount?: boolean | undefined
 }
 
 /** A reset or restore of the local cluster replaces its monitor, and so discards this. */
@@ -67,6 +71,11 @@ export async function* watchPastLag(
   }
 }
 
+export async function loadAccount(monitor: ConnectionMonitor, request: PastLagRequest, signal: AbortSignal): Promise<PastLag> {
+  const account = await loadPastLag(monitor, { ...request, isAccount: true }, signal)
+  return { ...account, history: fillGaps(await monitor.lagStore.read(request.group, request), account.history) }
+}
+
 export async function loadPastLag(
   monitor: ConnectionMonitor,
   request: PastLagRequest,
@@ -81,8 +90,9 @@ export async function loadPastLag(
   const range = { fromMs, toMs: Math.max(fromMs, Math.min(request.toMs, Math.floor(monitor.client.env.clock.nowMs()))) }
   const gaps = await findSamplingGaps(monitor, group, range)
   const stepMs = chooseStepMs(range, monitor.sampler.group(group)?.partitionCount ?? 0)
-  const rebuild = { monitor, group, range, gaps, stepMs, signal }
-  if (gaps.length === 0) return await toPastLag(rebuild, [])
+  const sampledStalls = request.isAccount ? await monitor.lagStore.stalls(group, range) : undefined
+  const rebuild = { monitor, group, range, gaps, stepMs, sampledStalls, signal }
+  if (gaps.length === 0 && !request.isAccount) return await toPastLag(rebuild, [])
 
   // A second request for a group waits for the first, and then finds its results in the store.
   const { runningByGroup } = getShared(monitor)
@@ -90,7 +100,17 @@ export async function loadPastLag(
     await orCancelled(Promise.allSettled([Promise.race(runningByGroup.values())]), signal)
   const result = rebuildGaps(rebuild, request.bytesMax, onProgress).finally(() => runningByGroup.delete(group))
   runningByGroup.set(group, result)
-  return await result
+  return request.isAccount ? await markDeletedRecords(rebuild, await result) : await result
+}
+
+async function markDeletedRecords({ monitor, signal }: Rebuild, past: PastLag): Promise<PastLag> {
+  const topics = new Set([...past.stalls, ...past.possibleStalls].map(it => it.topic))
+  if (topics.size === 0) return past
+  const logs = await getShared(monitor).lookup.open([...topics], Infinity, signal)
+  const startOffsets = new Map(logs.map(it => [partitionName(it.topic, it.partition), it.startOffset]))
+  const mark = (it: Stall): Stall =>
+    it.offset < (startOffsets.get(partitionName(it.topic, it.partition)) ?? 0) ? { ...it, isDeleted: true } : it
+  return { ...past, stalls: past.stalls.map(mark), possibleStalls: past.possibleStalls.map(mark) }
 }
 
 export async function loadWaitingRecords(
@@ -158,16 +178,22 @@ interface Rebuild extends SamplingGaps {
   readonly monitor: ConnectionMonitor
   readonly group: string
   readonly range: TimeRange
+  /** Undefined unless an account was requested. */
+  readonly sampledStalls: readonly Stall[] | undefined
   readonly signal: AbortSignal
 }
 
 async function rebuildGaps(rebuild: Rebuild, bytesMax: number | null, onProgress?: (past: PastLag) => void): Promise<PastLag> {
-  const { monitor, group, range, gaps, signal } = rebuild
+  const { monitor, group, range, gaps, stepMs, sampledStalls, signal } = rebuild
   const stored = await monitor.lagStore.readRebuilt(group, range)
   // A deleted group keeps the history that it has.
-  const hasHistory = stored.length > 0 || subtractPeriods([range], gaps).length > 0
+  const sampled = subtractPeriods([range], gaps)
+  const hasHistory = stored.length > 0 || sampled.length > 0
   if (!hasHistory) await requireGroup(monitor, group, signal)
-  const periods = findMissingPeriods(stored, rebuild, monitor.client.env.clock.nowMs())
+  // The gaps get the budget first, because nothing else is known about them.
+  const periods = [gaps, sampledStalls === undefined ? [] : sampled].flatMap(it =>
+    findMissingPeriods(stored, { gaps: it, stepMs }, monitor.client.env.clock.nowMs()),
+  )
   const added: RebuiltStretch[] = []
   // What is missing is only certain at the end.
   const report =
@@ -178,7 +204,7 @@ async function rebuildGaps(rebuild: Rebuild, bytesMax: number | null, onProgress
   let remainingBytes: number | null = null
   try {
     for (const period of periods.slice(0, periodsMax)) {
-      if (stored.length + added.length > 0) await report?.()
+      if (stored.length + added.length + (sampledStalls?.length ?? 0) > 0) await report?.()
       const { stretch, past } = await rebuildStretch(rebuild, period, bytesLeft, report)
       added.push(stretch)
       if (bytesLeft !== null) bytesLeft = Math.max(0, bytesLeft - past.downloadedBytes)
@@ -196,7 +222,7 @@ async function rebuildGaps(rebuild: Rebuild, bytesMax: number | null, onProgress
       fromMs: range.fromMs,
       toMs,
       reason: 'failed',
-      message: `Only the newest ${periodsMax} gaps were rebuilt. Choose a shorter time range.`,
+      message: `Only the newest ${periodsMax} periods were rebuilt. Choose a shorter time range.`,
     }),
   )
   return { ...result, omissions: [...skipped, ...result.omissions], remainingBytes }
@@ -263,17 +289,20 @@ function readAhead(items: AsyncIterator<GroupPast>): () => Promise<GroupPast> {
 }
 
 async function toPastLag(rebuild: Rebuild, stretches: readonly RebuiltStretch[]): Promise<PastLag> {
+  const { monitor, group, range, gaps, stepMs, sampledStalls: stalls } = rebuild
   const { samples, ...found } = overlayStretches(stretches, rebuild)
-  const history = await toLagHistory(rebuild.group, samples, createTimeSlicer(rebuild.monitor.client.env))
+  const jumps = monitor.sampler.group(group)?.jumps ?? []
+  const account = stalls && overlaySampled(overlayStretches(stretches, { gaps: [range], stepMs }), { range, gaps, stalls, jumps })
+  const history = await toLagHistory(group, samples, createTimeSlicer(monitor.client.env))
   const omittedPartitions = (history.omittedPartitions ?? 0) + Math.max(0, ...stretches.map(it => it.omittedPartitions))
   return {
-    ...rebuild.range,
+    ...range,
     history: {
       ...history,
       samples: history.samples.map(it => ({ ...it, isRebuilt: true })),
       ...(omittedPartitions > 0 && { omittedPartitions }),
     },
-    ...found,
+    ...(account ?? found),
     remainingBytes: null,
     isDone: true,
   }

@@ -41,6 +41,8 @@ export interface OffsetJump extends TopicPartition {
    * `fromMs`, because a sample gets its time once the responses have arrived.
    */
   readonly sinceMs: number
+  /** The `fromMs` of a deletion's first report, if later samples have reported it again. */
+  readonly firstSeenMs?: number
 }
 
 /** How many jumps from earlier samples are remembered. */
@@ -120,8 +122,13 @@ export class ResetDetector {
   #remember(jumps: readonly OffsetJump[]): void {
     const toKey = ({ topic, partition, from }: OffsetJump) => `${toPartitionKey(topic, partition)} ${from}`
     const continuedDeletions = new Set(jumps.filter(it => it.cause === 'deletion').map(toKey))
-    const earlierJumps = this.#jumps.filter(it => it.cause !== 'deletion' || !continuedDeletions.has(toKey(it)))
-    this.#jumps = earlierJumps.slice(-jumpsMax).concat(jumps)
+    const isContinued = (jump: OffsetJump) => jump.cause === 'deletion' && continuedDeletions.has(toKey(jump))
+    const firstTimes = new Map(this.#jumps.filter(isContinued).map(it => [toKey(it), it.firstSeenMs ?? it.fromMs]))
+    const dated = jumps.map(jump => {
+      const firstSeenMs = firstTimes.get(toKey(jump))
+      return firstSeenMs === undefined ? jump : { ...jump, firstSeenMs }
+    })
+    this.#jumps = [...this.#jumps.filter(it => !isContinued(it)).slice(-jumpsMax), ...dated]
   }
 }
 

@@ -1,8 +1,9 @@
 // What the group's page and `lag --since` say about a group's past.
+import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { Stall } from '../../contract/views/groups.ts'
 import type { CommitPeriod, SkippedRecords, TimeRange } from '../../contract/views/past-lag.ts'
 import { formatList } from '../text/lists.ts'
-import { formatDuration, plural } from '../text/numbers.ts'
+import { formatCount, formatDuration, plural } from '../text/numbers.ts'
 
 export const commitKindNames: Readonly<Record<CommitPeriod['kind'], string>> = {
   advanced: 'Advanced',
@@ -11,8 +12,42 @@ export const commitKindNames: Readonly<Record<CommitPeriod['kind'], string>> = {
   jumped: 'Jumped',
 }
 
-export const describeCommitPeriod = ({ kind, fromMs, toMs }: CommitPeriod): string =>
-  kind === 'jumped' ? 'Offsets jumped' : `${commitKindNames[kind]} for ${formatDuration(toMs - fromMs)}`
+/** The edges of stalls and of commit periods are only accurate to a few seconds. */
+const overlapMinMs = 10_000
+
+/** Returns the parts of the stalls within a period, longest first. */
+function listStallsDuring(stalls: readonly Stall[], { fromMs, toMs }: TimeRange): Stall[] {
+  return stalls
+    .map(it => ({ ...it, fromMs: Math.max(it.fromMs, fromMs), untilMs: Math.min(it.untilMs, toMs) }))
+    .filter(it => it.untilMs - it.fromMs >= overlapMinMs)
+    .sort(compareByCost)
+}
+
+/** The longest comes first, and among equals, a certain one. */
+const compareByCost = (a: Stall, b: Stall): number =>
+  b.untilMs - b.fromMs - (a.untilMs - a.fromMs) || Number(a.isProbable === true) - Number(b.isProbable === true)
+
+const listPartitions = (stalls: readonly Stall[]): string[] => [
+  ...new Set(stalls.map(it => partitionName(it.topic, it.partition))),
+]
+
+function namePartitions(stalls: readonly Stall[]): string {
+  const [first, ...others] = listPartitions(stalls)
+  return `${first}${others.length === 0 ? '' : ` and ${plural(others.length, 'more partition')}`}`
+}
+
+/** A group has advanced if any partition has. Returns those that were stalled meanwhile, longest first. */
+export const listBlockedPartitions = (period: CommitPeriod, stalls: readonly Stall[]): string[] =>
+  period.kind === 'advanced' ? listPartitions(listStallsDuring(stalls, period)) : []
+
+export function describeCommitPeriod(period: CommitPeriod, stalls: readonly Stall[] = []): string {
+  if (period.kind === 'jumped') return 'Offsets jumped'
+  const text = `${commitKindNames[period.kind]} for ${formatDuration(period.toMs - period.fromMs)}`
+  const blocked = period.kind === 'advanced' ? listStallsDuring(stalls, period) : []
+  if (blocked[0] === undefined) return text
+  const duration = `${blocked.length > 1 ? 'up to ' : ''}${formatDuration(blocked[0].untilMs - blocked[0].fromMs)}`
+  return `${text}, but ${namePartitions(blocked)} made no progress for ${duration}`
+}
 
 /** Undefined without skips. */
 export function describeSkips(group: string, skips: readonly SkippedRecords[]): string | undefined {
@@ -20,9 +55,11 @@ export function describeSkips(group: string, skips: readonly SkippedRecords[]): 
   const records = skips.reduce((sum, it) => sum + it.recordsMax, 0)
   const topics = [...new Set(skips.map(it => it.topic))]
   const where = `${topics.length === 1 ? 'topic' : 'topics'} ${formatList(topics)}`
-  const cause = skips.every(it => it.isPending)
-    ? 'they were deleted before being committed'
-    : 'it either skipped deleted records, or caught up before they were deleted'
+  const deleted = skips.reduce((sum, it) => sum + (it.isPending ? it.recordsMax : (it.deletedRecords ?? 0)), 0)
+  const cause =
+    deleted === 0
+      ? 'it either skipped deleted records, or caught up before they were deleted'
+      : `${deleted === records ? 'they were' : `at least ${formatCount(deleted)} of them ${deleted === 1 ? 'was' : 'were'}`} deleted before being committed`
   return `${group} may have lost up to ${plural(records, 'record')} of ${where}: ${cause}`
 }
 
@@ -30,13 +67,15 @@ export function describeSkips(group: string, skips: readonly SkippedRecords[]): 
 const edgeMs = 1_000
 
 /** Only a stall without `isProbable` is stated as a fact. One that reaches an edge of the range has been cut there. */
-export function describeStall(group: string, { fromMs, untilMs, isProbable }: Stall, range: TimeRange): string {
+export function describeStall(stall: Stall, range: TimeRange, stalls: readonly Stall[]): string {
+  const { group, fromMs, untilMs, isProbable } = stall
   const isCut = fromMs <= range.fromMs || untilMs > range.toMs - edgeMs
-  return `${group} stalled for ${isCut ? 'at least ' : ''}${formatDuration(untilMs - fromMs)}${isProbable ? ', or its producer delivered late' : ''}`
+  const simultaneous = stalls.filter(
+    it => it.isProbable === isProbable && it.fromMs < fromMs + overlapMinMs && it.untilMs > untilMs - overlapMinMs,
+  )
+  const duration = `${isCut ? 'at least ' : ''}${formatDuration(untilMs - fromMs)}`
+  return `${group} stalled for ${duration} on ${namePartitions([stall, ...simultaneous])}${isProbable ? ', or its producer delivered late' : ''}`
 }
 
-/** A fact outranks a longer guess. */
-export function findMainStall(stalls: readonly Stall[]): Stall | undefined {
-  const rank = (stall: Stall) => Number(stall.isProbable === true)
-  return stalls.toSorted((a, b) => rank(a) - rank(b) || b.untilMs - b.fromMs - (a.untilMs - a.fromMs))[0]
-}
+/** The longest one, even if it is only probable: the pause for a repair is often certain, while the incident is not. */
+export const findMainStall = (stalls: readonly Stall[]): Stall | undefined => stalls.toSorted(compareByCost)[0]

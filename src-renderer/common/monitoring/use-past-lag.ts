@@ -1,4 +1,4 @@
-// Loads the rebuilt lag (`PastLag`) of groups for the range that a page shows.
+// Loads the accounts (`PastLag`) of groups for the range that a page shows.
 import { useCallback, useEffect, useMemo, useState } from 'react'
 import type { LagHistory, Stall } from '../../../src-main/contract/views/groups.ts'
 import type {
@@ -35,7 +35,7 @@ export interface RebuiltLag {
 interface PastLagOptions {
   readonly spanMs: number
   readonly zoom: TimeRange | null
-  /** When sampling resumed after its latest gap. A gap that ends while the page is open, as after a sleep, is then filled too. */
+  /** When the latest gap in sampling or loss of records ended. If that happens while the page is open, the range is read again. */
   readonly resumedAtMs?: number | undefined
   /** Keeps the results, but reads nothing. */
   readonly isPaused?: boolean
@@ -73,7 +73,7 @@ export function usePastLags(connection: string, groups: readonly string[], optio
     }
     const read = async () => {
       try {
-        const request = { connection, group: nextGroup, ...range, bytesMax }
+        const request = { connection, group: nextGroup, ...range, bytesMax, isAccount: true }
         for await (const item of bridge.stream('groups.watchPastLag', request, abort.signal)) {
           if (item.isDone)
             update(() => ({ shown: item, finishedRange: range, failure: undefined, ...(!isZoomed && { unzoomed: item }) }))

@@ -13,11 +13,9 @@ interface PastProps {
   readonly range: TimeRange
 }
 
-/** A row for each group on the chart's time axis, which shows what its commits did in the rebuilt periods. */
+/** A row for each group on the chart's time axis, which shows what its commits did. */
 export function CommitStrip({ pasts, range }: PastProps) {
-  const rows = pasts
-    .map(past => ({ group: past.group, periods: listStripPeriods(past, range) }))
-    .filter(it => it.periods.length > 0)
+  const rows = pasts.map(past => ({ ...past, periods: listStripPeriods(past, range) })).filter(it => it.periods.length > 0)
   if (rows.length === 0) return null
   const kinds = (Object.keys(commitKindNames) as CommitPeriod['kind'][]).filter(kind =>
     rows.some(({ periods }) => periods.some(it => it.kind === kind)),
@@ -25,7 +23,7 @@ export function CommitStrip({ pasts, range }: PastProps) {
   const toPercent = (durationMs: number) => `${(100 * durationMs) / Math.max(1, range.toMs - range.fromMs)}%`
   return (
     <div className={styles.strip} style={{ marginRight: axisPx }}>
-      {rows.map(({ group, periods }) => (
+      {rows.map(({ group, stalls, periods }) => (
         <div key={group} role="group" aria-label={texts.lag.commitsOf(group)}>
           {pasts.length > 1 && <div className={styles.name}>{group}</div>}
           <div className={styles.row}>
@@ -34,7 +32,7 @@ export function CommitStrip({ pasts, range }: PastProps) {
                 key={`${period.kind} ${period.fromMs}`}
                 role="img"
                 data-kind={period.kind}
-                title={[describeCommitPeriod(period), ...events].join('\n')}
+                title={[describeCommitPeriod(period, stalls), ...events].join('\n')}
                 style={{ left: toPercent(shown.fromMs - range.fromMs), width: toPercent(shown.toMs - shown.fromMs) }}
               />
             ))}

@@ -68,7 +68,10 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const view = chosenView ?? (rebalanceMs === undefined ? defaultView : 'rebalances')
   const past = usePastLag(connection, group, {
     ...useShownRange(),
-    resumedAtMs: lagFeed.history?.samples.findLast(it => it.gapSinceMs !== undefined)?.atMs,
+    resumedAtMs: Math.max(
+      lagFeed.history?.samples.findLast(it => it.gapSinceMs !== undefined)?.atMs ?? 0,
+      ...(diagnosis?.earlier ?? []).map(it => (it.id === 'deleted-unread' ? (it.closed?.atMs ?? 0) : 0)),
+    ),
     isPaused: detailCall.data === undefined || (view !== 'lag' && view !== 'rebalances'),
   })
   const rebalances = useRebalances(connection, group, past.events)

@@ -30,13 +30,18 @@ export function hasGap(points: readonly ChartPoint[], { fromMs, toMs }: TimeRang
 
 /** Polling notices an event up to this long after the coordinator has written it. */
 const sameEventMs = 3_000
+/** In a large cluster, a group also waits for its turn. */
+const sameSampledEventMs = 30_000
 
-/** Leaves out the events that were also watched, which happens at the edges of a gap and on the local cluster. */
+/** Leaves out the events that were also watched. The timeline knows more about those, such as why a member left. */
 export const omitWatched = (
   events: readonly PastGroupEvent[],
   watched: readonly { readonly atMs: number; readonly untilMs?: number | null }[],
 ): PastGroupEvent[] =>
-  events.filter(({ atMs }) => !watched.some(it => atMs >= it.atMs - sameEventMs && atMs <= (it.untilMs ?? it.atMs) + sameEventMs))
+  events.filter(({ atMs, kind, wasSampled }) => {
+    const marginMs = wasSampled && kind !== 'reset' ? sameSampledEventMs : sameEventMs
+    return !watched.some(it => atMs >= it.atMs - marginMs && atMs <= (it.untilMs ?? it.atMs) + marginMs)
+  })
 
 const listedEventsMax = 6
 

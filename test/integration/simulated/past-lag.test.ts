@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { addAcls, removeAcls } from '../../../broker-core/client/admin/acls.ts'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { createTopics, deleteTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
@@ -31,6 +32,13 @@ const options = {
     'offsets.topic.num.partitions': '1',
     'transaction.state.log.num.partitions': '1',
   },
+}
+const onlyDescribe = {
+  resource: { type: aclResource.topic, name: offsetsTopic, pattern: aclPattern.literal },
+  principal: 'User:*',
+  host: '*',
+  operation: aclOperation.describe,
+  permission: aclPermission.allow,
 }
 const groups = ['healthy', 'classic', 'consumer', 'transactional'] as const
 type Group = (typeof groups)[number]
@@ -225,14 +233,6 @@ it('says what is missing: a permission, the budget, the past of a share group, o
   simulateWithOneClock(async simulated => {
     const { client, sleep, env } = simulated
     const run = await runConsumers(simulated)
-    const resource = { type: aclResource.topic, name: offsetsTopic, pattern: aclPattern.literal }
-    const onlyDescribe = {
-      resource,
-      principal: 'User:*',
-      host: '*',
-      operation: aclOperation.describe,
-      permission: aclPermission.allow,
-    }
     await addAcls(client, [onlyDescribe])
     await connect(simulated, async ({ rebuild, takeFetchCount }) => {
       const denied = await rebuild('classic', run.range)
@@ -277,6 +277,61 @@ it('says what is missing: a permission, the budget, the past of a share group, o
     await connect(simulated, async ({ rebuild }) => {
       const recreated = await rebuild('classic', run.range, 20_000_000)
       expect([listReasons(recreated), findPeak(recreated)]).toEqual([['recreated'], -1])
+    })
+  }))
+
+/** Consumes for 30 s, stops for 30 s, loses the 150 records of that time, and consumes for another 30 s. */
+async function loseRecords({ client, env: { clock }, sleep }: Simulated, afterFirstCommit: () => Promise<unknown>) {
+  await createTopics(client, [{ name: topic, partitions: 1 }])
+  const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
+  const consumer = new KafkaConsumer({ 'group.id': 'analytics', 'enable.auto.commit': false }, client)
+  consumer.subscribe([topic])
+  while (consumer.assignment().length === 0) await consumer.poll(100)
+  const fromMs = Math.floor(clock.nowMs())
+  for (let second = 1; second <= 90; second++) {
+    await Promise.all(Array.from({ length: 5 }, () => producer.send({ topic, key: null, value: new Uint8Array(1) })))
+    if (second <= 30 || second > 60) await consumer.commitSync([{ topic, partition: 0, offset: 5 * second }])
+    if (second === 1) await afterFirstCommit()
+    if (second === 60) await deleteRecordsBefore(client, [{ topic, partition: 0, offset: 300 }])
+    await sleep(second === 60 ? 10_000 : 1_000)
+  }
+  return { group: 'analytics', fromMs, toMs: Math.floor(clock.nowMs()) }
+}
+
+const watchLoss = (simulated: Simulated, { call, connection }: Latecomer) =>
+  loseRecords(simulated, () => call('connections.update', { connection, backgroundLagHistory: true }))
+
+it('gives the same account of a loss whether or not it was watched, and knows more if it was', () =>
+  simulateWithOneClock(simulated =>
+    connect(simulated, async watcher => {
+      const request = await watchLoss(simulated, watcher)
+      const watched = await watcher.call('groups.account', { ...request, connection: watcher.connection })
+      expect(watched.skips).toMatchObject([{ fromOffset: 150, recordsMax: 155, deletedRecords: 150 }])
+      expect(watched.stalls).toMatchObject([{ offset: 150, isDeleted: true }])
+      expect([watched.stalls[0]?.isProbable, watched.possibleStalls]).toEqual([undefined, []])
+      expect(watched.history.samples.some(it => !it.isRebuilt)).toBe(true)
+      await connect(simulated, async ({ call, connection }) => {
+        const late = await call('groups.account', { ...request, connection })
+        expect(watched.skips).toMatchObject(late.skips)
+        expect(watched.activity.map(it => it.kind)).toEqual(late.activity.map(it => it.kind))
+      })
+
+      // This range has the deletion, but not the commit after it.
+      const toMs = (watched.skips[0]?.atMs ?? 0) - 5_000
+      const { skips } = await watcher.call('groups.account', { ...request, toMs, connection: watcher.connection })
+      expect(skips).toMatchObject([{ recordsMax: 150, isPending: true }])
+      expect((await watcher.rebuild(request.group, request)).skips).toEqual([])
+    }),
+  ))
+
+it('keeps a watched loss and stall if the commits are denied, and says that it could not read them', () =>
+  simulateWithOneClock(async simulated => {
+    await addAcls(simulated.client, [onlyDescribe])
+    await connect(simulated, async watcher => {
+      const request = await watchLoss(simulated, watcher)
+      const { skips, stalls, omissions } = await watcher.call('groups.account', { ...request, connection: watcher.connection })
+      expect([skips, stalls]).toMatchObject([[{ recordsMax: 150 }], [{ offset: 150 }]])
+      expect(omissions.at(-1)).toMatchObject({ reason: 'denied', message: expect.stringContaining('while the lag was sampled') })
     })
   }))
 

@@ -17,7 +17,13 @@ import { formatDuration, unknownText } from '../../../shared/text/numbers.ts'
 import { formatRecordTime } from '../../../shared/time/record-time.ts'
 import { roundDurationsMs } from '../../../shared/time/time-units.ts'
 import { formatLag, formatTimeLag } from '../../../shared/wording/lag-text.ts'
-import { describeCommitPeriod, describeSkips, describeStall, findMainStall } from '../../../shared/wording/past-lag-text.ts'
+import {
+  describeCommitPeriod,
+  describeSkips,
+  describeStall,
+  findMainStall,
+  listBlockedPartitions,
+} from '../../../shared/wording/past-lag-text.ts'
 import { formatRow, missingCell, widthOf } from '../../shell/columns.ts'
 import type { GroupHistory } from './read-history.ts'
 
@@ -104,13 +110,15 @@ export function toJsonPoint(point: Point): Record<string, unknown> {
 const listStalls = ({ stalls, possibleStalls }: GroupHistory) =>
   [...stalls, ...possibleStalls].sort((a, b) => a.fromMs - b.fromMs)
 
-/** The worst first. */
+/** The worst first. A doubtful stall does not hide the longest certain one. */
 export function listHeadlines(past: GroupHistory): string[] {
-  const { group } = past.history
-  const stall = findMainStall(listStalls(past))
-  return [describeSkips(group, past.skips), stall && describeStall(group, stall, past)].flatMap(it =>
-    it === undefined ? [] : `${it}.`,
-  )
+  const stalls = listStalls(past)
+  const mainStalls = new Set([findMainStall(stalls), findMainStall(stalls.filter(it => !it.isProbable))])
+  const headlines = [
+    describeSkips(past.history.group, past.skips),
+    ...[...mainStalls].map(it => it && describeStall(it, past, stalls)),
+  ]
+  return headlines.flatMap(it => (it === undefined ? [] : `${it}.`))
 }
 
 /** Keeps the newest items, and counts the others in a field of its own. */
@@ -134,11 +142,11 @@ export const toJsonSummary = (past: GroupHistory, itemsMax = Infinity): Record<s
     offset: stall.offset,
     certainty: past.possibleStalls.includes(stall) ? 'possible' : stall.isProbable ? 'probable' : 'certain',
   })),
-  ...toJsonList('commits', past.activity, itemsMax, ({ fromMs, toMs, kind }) => ({
-    from: toIso(fromMs),
-    until: toIso(toMs),
-    kind,
-  })),
+  ...toJsonList('commits', past.activity, itemsMax, period => {
+    const stalledPartitions = listBlockedPartitions(period, listStalls(past))
+    const { fromMs, toMs, kind } = period
+    return { from: toIso(fromMs), until: toIso(toMs), kind, ...(stalledPartitions.length > 0 && { stalledPartitions }) }
+  }),
   ...toJsonList('events', past.events, itemsMax, ({ atMs, kind, summary }) => ({ time: toIso(atMs), kind, summary })),
   notes: past.omissions.map(({ fromMs, toMs, reason, message }) => ({
     from: toIso(fromMs),
@@ -175,7 +183,7 @@ export function formatHistory(past: GroupHistory, timeZone: string): string {
     events.unshift(`The last ${events.length} of ${past.events.length} events; --json has all:`)
   const commits = past.activity
     .slice(-printedEventsMax)
-    .map(it => `${formatTime(it.fromMs, timeZone)}  ${describeCommitPeriod(it)}`)
+    .map(it => `${formatTime(it.fromMs, timeZone)}  ${describeCommitPeriod(it, listStalls(past))}`)
   const commitsTitle =
     commits.length < past.activity.length ? `Commits in the last ${commits.length} periods; --json has all:` : 'Commits:'
   const lines = [

@@ -1,7 +1,6 @@
 // Reads a group's past lag for `lag --since` and MCP.
 import type { PastLag, TimeRange } from '../../../contract/views/past-lag.ts'
 import type { HistoryRequest } from '../../../monitoring/past-lag/rebuild-history.ts'
-import { fillGaps } from '../../../shared/past-lag.ts'
 import type { ViewClock } from '../../../shared/fields/saved-view.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import { UsageFailure } from '../../shell/failure.ts'
@@ -10,11 +9,9 @@ import { parseTimeRange } from '../records/selection-options.ts'
 /** Unlike in `PastLag`, the history also has the samples that the app has taken. */
 export type GroupHistory = Omit<PastLag, 'isDone'>
 
-type App = Pick<ClusterApi, 'call'>
-
 export interface HistorySources {
   /** Undefined if no app has been sampling the cluster. */
-  readonly app: App | undefined
+  readonly app: Pick<ClusterApi, 'call'> | undefined
   readonly rebuild: (request: HistoryRequest) => Promise<GroupHistory>
 }
 
@@ -32,18 +29,6 @@ export function parseHistoryRange(
 }
 
 export async function readGroupHistory({ app, rebuild }: HistorySources, request: HistoryRequest): Promise<GroupHistory> {
-  // An app of an earlier release lacks these calls.
-  const fromApp = app && (await readFromApp(app, request).catch(() => undefined))
-  if (fromApp === undefined) return await rebuild(request)
-  // The app reads commits only for the periods that it has not sampled. A deleted group has none left.
-  const rebuilt = await rebuild(request).catch(() => undefined)
-  const source: Partial<GroupHistory> = rebuilt?.activity.length ? rebuilt : fromApp
-  const { stalls = [], possibleStalls = [], activity = [], skips = [] } = source
-  return { ...fromApp, stalls, possibleStalls, activity, skips }
-}
-
-async function readFromApp(app: App, { bytesMax, ...range }: HistoryRequest): Promise<GroupHistory> {
-  const past = await app.call('groups.pastLag', { ...range, bytesMax })
-  const sampled = await app.call('groups.lagHistory', range)
-  return { ...past, history: fillGaps(sampled, past.history) }
+  // An app of an earlier release lacks this call.
+  return (await app?.call('groups.account', request).catch(() => undefined)) ?? (await rebuild(request))
 }

@@ -2,6 +2,7 @@ import { useMemo } from 'react'
 import { useCall } from '../../../bridge/use-call.ts'
 import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
 import { fillPointGaps, toStoredLagPoints } from '../../../charts/lag-points.ts'
+import { PastLagNote } from '../../../common/monitoring/past-lag-note.tsx'
 import { usePastLag, type RebuiltLag } from '../../../common/monitoring/use-past-lag.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
 import { openPage } from '../../../navigation/tabs.ts'
@@ -16,6 +17,7 @@ import { extendToRise, explainLagPeriod, riseLookbackMs } from './lag-explanatio
 import styles from './lag.module.css'
 import { FindingNotes } from '../../../common/monitoring/finding-notes.tsx'
 import { toLifetimeKey } from '../../../common/monitoring/group-findings.tsx'
+import { SkipBanners } from '../commit-strip.tsx'
 import { listAlarmsDuring } from '../finding-lifetimes.ts'
 
 const words = texts.explanation
@@ -26,21 +28,8 @@ interface LagExplanationPanelProps {
   readonly range: TimeRange
   /** The group's lag over time, in records. */
   readonly records: readonly ChartPoint[]
+  /** The account behind the chart, if the page has loaded it. */
   readonly past: RebuiltLag | undefined
-}
-
-function includeLeadUp(leadUp: RebuiltLag, past: RebuiltLag | undefined, fromMs: number) {
-  const join = <Item extends { readonly atMs: number }>(earlier: readonly Item[] = [], shown: readonly Item[] = []) => [
-    ...earlier.filter(it => it.atMs < fromMs),
-    ...shown.filter(it => it.atMs >= fromMs),
-  ]
-  return {
-    samples: join(leadUp.history?.samples, past?.history?.samples),
-    events: join(leadUp.events, past?.events),
-    stalls: [...leadUp.stalls, ...(past?.stalls ?? [])],
-    activity: [...leadUp.activity, ...(past?.activity ?? [])],
-    skips: join(leadUp.skips, past?.skips),
-  }
 }
 
 /** Explains the selected period: which members left, how long partitions stalled, and which record the group was stuck at. */
@@ -51,29 +40,27 @@ export function LagExplanationPanel({
   records: shownPoints,
   past,
 }: LagExplanationPanelProps) {
-  const { fromMs } = selectedRange
-  // The page rebuilds only the selected range. What led up to it is read afterwards.
-  const leadUp = usePastLag(connection, past === undefined ? null : group, {
+  // The page reads only the selected range. What led up to it is read afterwards.
+  const account = usePastLag(connection, group, {
     spanMs: riseLookbackMs,
-    zoom: { fromMs: fromMs - riseLookbackMs, toMs: fromMs },
+    zoom: { fromMs: selectedRange.fromMs - riseLookbackMs, toMs: selectedRange.toMs },
     isPaused: past?.isLoading === true,
   })
-  const rebuilt = useMemo(() => includeLeadUp(leadUp, past, fromMs), [leadUp, past, fromMs])
-  const records = useMemo(() => fillPointGaps(shownPoints, toStoredLagPoints(rebuilt.samples)), [shownPoints, rebuilt])
+  const records = useMemo(
+    () => (past === undefined ? shownPoints : fillPointGaps(shownPoints, toStoredLagPoints(account.history?.samples ?? []))),
+    [past, shownPoints, account],
+  )
   // The cause of a peak lies where the lag started to rise, so the range is extended back to that time.
   const range = useMemo(() => extendToRise(records, selectedRange), [records, selectedRange])
   const timeZone = useTimeZone()
   // Round the range, so that small shifts in the live samples don't trigger new calls.
   const period = { connection, group, fromMs: Math.floor(range.fromMs / 5_000) * 5_000, toMs: Math.ceil(range.toMs) }
-  // A stall is a period in which a partition had lag, but the committed offset did not advance.
-  const stalls = useCall('groups.stands', period).data
   // `steps` is the number of intervals in which the timeline counts events. Those counts are not used here.
   const events = useCall('timeline.window', { ...period, max: 100, steps: 1 }).data?.events
   const diagnosis = useCall('findings.group', { connection, group, isAbridged: true }, { refreshMs: 5_000 }).data
   const explanation = useMemo(
-    () =>
-      explainLagPeriod({ group, range, shownRange: selectedRange, records, stalls: stalls ?? [], events: events ?? [], rebuilt }),
-    [group, range, selectedRange, records, stalls, events, rebuilt],
+    () => explainLagPeriod({ group, range, shownRange: selectedRange, records, events: events ?? [], account }),
+    [group, range, selectedRange, records, events, account],
   )
   const timeStyle = range.toMs - range.fromMs >= dayMs ? 'full' : 'time'
   const formatClockTime = (atMs: number) => formatTime(atMs, timeZone, timeStyle).slice(0, -'.000'.length)
@@ -86,10 +73,10 @@ export function LagExplanationPanel({
   return (
     <section className={styles.story} aria-label={words.label}>
       <div className="grow">
+        {past === undefined && <SkipBanners pasts={[account]} range={range} />}
         <h2 className={styles.storyTitle}>{explanation.title}</h2>
         <p className="muted">
-          {formatClockTime(range.fromMs)} – {formatClockTime(range.toMs)}.{' '}
-          {stalls === undefined || past?.isLoading === true ? '' : explanation.about}
+          {formatClockTime(range.fromMs)} – {formatClockTime(range.toMs)}. {account.isLoading ? '' : explanation.about}
         </p>
         {listAlarmsDuring(diagnosis, range).map(finding => (
           <p key={toLifetimeKey(finding)}>
@@ -110,8 +97,9 @@ export function LagExplanationPanel({
             </li>
           ))}
         </ol>
+        {past === undefined && <PastLagNote pasts={[account]} range={range} />}
       </div>
-      {longestStall !== undefined && (
+      {longestStall !== undefined && !longestStall.isDeleted && !account.isLoading && (
         <div className={styles.record}>
           <h3>{longestStall.isProbable ? words.nextRecord : words.record}</h3>
           <p className="mono">

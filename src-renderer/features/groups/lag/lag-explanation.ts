@@ -32,7 +32,7 @@ export interface LagExplanation {
   /** A summary of the stalls and of missing data. */
   readonly about: string
   readonly steps: readonly ExplanationStep[]
-  /** The longest stall at a single record. One that is only probable counts if there is no other. */
+  /** The longest stall at a single record. It may be only probable. */
   readonly longest: Stall | undefined
 }
 
@@ -43,13 +43,13 @@ export interface LagObservations {
   readonly shownRange?: TimeRange
   /** The group's lag over time, in records. */
   readonly records: readonly ChartPoint[]
-  readonly stalls: readonly Stall[]
   readonly events: readonly TimelineEvent[]
-  readonly rebuilt?: {
+  readonly account: {
     readonly stalls: readonly Stall[]
-    readonly events: readonly PastGroupEvent[]
+    readonly events?: readonly PastGroupEvent[]
     readonly activity?: readonly CommitPeriod[]
     readonly skips?: readonly SkippedRecords[]
+    readonly isLoading?: boolean
   }
 }
 
@@ -96,35 +96,20 @@ export function extendToRise(lagPoints: readonly ChartPoint[], range: TimeRange)
 /** Stretches this close together are contiguous. It is the interval of the stored history. */
 const seamMs = 15_000
 
-/** Joins the parts of a stall that were sampled or rebuilt separately. */
-function joinStalls(parts: readonly Stall[]): Stall[] {
-  const stalls: Stall[] = []
-  const lastIndexes = new Map<string, number>()
-  for (const part of parts.toSorted((a, b) => a.fromMs - b.fromMs)) {
-    const index = lastIndexes.get(partitionName(part)) ?? stalls.length
-    const last = stalls[index]
-    if (last?.offset === part.offset && part.fromMs <= last.untilMs + seamMs)
-      // A sample of the same stall confirms it.
-      stalls[index] = { ...(last.isProbable ? part : last), fromMs: last.fromMs, untilMs: Math.max(last.untilMs, part.untilMs) }
-    else lastIndexes.set(partitionName(part), stalls.push(part) - 1)
-  }
-  return stalls
-}
-
 /** Whether the start of the range has no data. The points of a long range are further apart. */
 function beginsLate(points: readonly ChartPoint[], { fromMs, toMs }: TimeRange): boolean {
   const startMs = fromMs + Math.max(seamMs, (toMs - fromMs) / 50)
   return (points.findLast(it => it.atMs <= startMs)?.value ?? null) === null
 }
 
-export function explainLagPeriod({ group, range, records: lagPoints, ...observed }: LagObservations): LagExplanation {
-  const stallParts = [...observed.stalls, ...(observed.rebuilt?.stalls ?? [])]
-  // The observed stalls and events may reach beyond the period, so they are cut to it.
-  const stalls = joinStalls(stallParts)
+export function explainLagPeriod({ group, range, records: lagPoints, account, ...observed }: LagObservations): LagExplanation {
+  const { activity = [] } = account
+  // The stalls and events may reach beyond the period, so they are cut to it.
+  const stalls = account.stalls
     .map(it => ({ ...it, fromMs: Math.max(it.fromMs, range.fromMs), untilMs: Math.min(it.untilMs, range.toMs) }))
     .filter(it => it.fromMs < it.untilMs)
   const rebuiltEvents = omitWatched(
-    observed.rebuilt?.events ?? [],
+    account.events ?? [],
     observed.events.filter(it => it.group === group),
   )
   const events = [...observed.events, ...rebuiltEvents.map(fromRebuiltEvent)]
@@ -133,7 +118,7 @@ export function explainLagPeriod({ group, range, records: lagPoints, ...observed
   const points = lagPoints.slice(firstAtOrAfter(lagPoints, range.fromMs)).filter(({ atMs }) => atMs <= range.toMs)
   const peak = findGreatest(points, point => point.value ?? 0)
   const longest = findMainStall(stalls)
-  const skips = observed.rebuilt?.skips?.filter(it => isInRange(range, it.atMs)) ?? []
+  const skips = account.skips?.filter(it => isInRange(range, it.atMs)) ?? []
 
   // A rebuilt line ends on the range's last whole second.
   const hasGapsIn = (within: TimeRange) =>
@@ -146,7 +131,7 @@ export function explainLagPeriod({ group, range, records: lagPoints, ...observed
   // The range may have been extended to before the chart's start.
   const gapsNote = hasGapsIn(observed.shownRange ?? range) ? ' No data is available for the gaps in the chart.' : ''
   // If a list of stalls was truncated, its first entry says how many are missing.
-  const omittedCount = stallParts.reduce((sum, it) => sum + (it.omittedBefore ?? 0), 0)
+  const omittedCount = account.stalls.reduce((sum, it) => sum + (it.omittedBefore ?? 0), 0)
   const omissionNote = omittedCount === 0 ? '' : ` This leaves out ${plural(omittedCount, 'earlier stall')}.`
   const isUnknown = points.every(it => it.value === null)
   const isExact = !isUnknown && !hasGaps && points.every(it => it.isLowerBound !== true)
@@ -156,11 +141,18 @@ export function explainLagPeriod({ group, range, records: lagPoints, ...observed
   // A stall may lie in what is unknown.
   const stallsNote = isExact || longest !== undefined ? summarizeStalls(stalls, longest) : ''
   // A quiet topic has many pauses, so one is named only where it is evidence: beside a doubtful stall, or without any lag.
-  const pause = findLongestPause(
-    observed.rebuilt?.activity ?? [],
-    longest?.isProbable ? { fromMs: longest.fromMs, toMs: longest.untilMs } : range,
-  )
+  const pause = findLongestPause(activity, longest?.isProbable ? { fromMs: longest.fromMs, toMs: longest.untilMs } : range)
   const namesPause = pause !== undefined && (longest?.isProbable === true || (longest === undefined && hasGaps))
+  // Lag also falls when records are deleted, or when a reset skips them.
+  const wasConsumed = (fall: TimeRange) =>
+    account.isLoading !== true &&
+    skips.length === 0 &&
+    !events.some(it => isReset(it.kind) && it.atMs > fall.fromMs && it.atMs <= fall.toMs) &&
+    !activity.some(it =>
+      it.kind === 'jumped'
+        ? it.fromMs > fall.fromMs && it.fromMs <= fall.toMs
+        : it.kind !== 'advanced' && it.fromMs <= fall.fromMs && it.toMs > fall.toMs,
+    )
   const steps = [
     ...buildStallSteps(stalls, longest),
     ...(namesPause
@@ -168,12 +160,12 @@ export function explainLagPeriod({ group, range, records: lagPoints, ...observed
       : []),
     ...buildSkipSteps(skips),
     ...buildEventSteps(events),
-    ...buildPeakSteps(points, peak, [...events.filter(it => isReset(it.kind)), ...skips]),
+    ...buildPeakSteps(points, peak, wasConsumed),
   ]
   const peakTitle =
     peak === undefined ? titleWithoutPeak : `The lag of ${group} peaked at ${formatLag(fromLagPoint(peak), 'sentence')}`
   return {
-    title: describeSkips(group, skips) ?? (longest?.isProbable ? describeStall(group, longest, range) : peakTitle),
+    title: describeSkips(group, skips) ?? (longest?.isProbable ? describeStall(longest, range, stalls) : peakTitle),
     about: isUnknown && longest === undefined ? '' : `${stallsNote}${omissionNote}${gapsNote}`.trim(),
     steps: steps.sort((a, b) => a.atMs - b.atMs),
     longest,
@@ -262,7 +254,7 @@ function buildEventSteps(events: readonly GroupEvent[]): ExplanationStep[] {
 function buildPeakSteps(
   points: readonly ChartPoint[],
   peak: ChartPoint | undefined,
-  jumps: readonly { readonly atMs: number }[],
+  wasConsumed: (fall: TimeRange) => boolean,
 ): ExplanationStep[] {
   if (peak === undefined) return []
   const peakLag = peak.value ?? 0
@@ -277,10 +269,8 @@ function buildPeakSteps(
     tone: 'bad',
   }
   if (caughtUp === undefined) return [peakStep]
-  // Records that a jump skipped were never consumed, so the group did not catch up.
-  const wasReset = jumps.some(it => it.atMs > peak.atMs && it.atMs <= caughtUp.atMs)
   const mayHaveBeenReset = points.some(it => it.value === null && it.atMs > peak.atMs && it.atMs < caughtUp.atMs)
-  if (wasReset || mayHaveBeenReset) return [peakStep]
+  if (mayHaveBeenReset || !wasConsumed({ fromMs: peak.atMs, toMs: caughtUp.atMs })) return [peakStep]
   const remainder = caughtUp.value === 0 ? 'no records left' : `${plural(caughtUp.value ?? 0, 'record')} left`
   const note = `${remainder}, ${formatDuration(caughtUp.atMs - peak.atMs)} after the peak`
   return [peakStep, { atMs: caughtUp.atMs, title: 'Caught up', note, tone: 'good' }]

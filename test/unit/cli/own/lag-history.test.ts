@@ -6,7 +6,7 @@ import {
   toJsonPoint,
   toJsonSummary,
 } from '../../../../src-main/cli/own/lag/history-output.ts'
-import { type GroupHistory, parseHistoryRange } from '../../../../src-main/cli/own/lag/read-history.ts'
+import { type GroupHistory, parseHistoryRange, readGroupHistory } from '../../../../src-main/cli/own/lag/read-history.ts'
 import { toEstimate, toLag } from '../../../../src-main/contract/lag.ts'
 import type { LagSample } from '../../../../src-main/contract/views/groups.ts'
 
@@ -99,7 +99,33 @@ it('leads with lost records, marks estimates and doubtful stalls, and lists what
   })
   const stalls = [{ group: 'billing', ...where, offset: 9, fromMs: period.toMs, untilMs: period.toMs + 15_000 }]
   expect(toJsonSummary({ ...past, stalls, skips: past.skips.map(it => ({ ...it, isPending: true })) })).toMatchObject({
-    summary: [expect.stringContaining('deleted before being committed'), expect.stringMatching(/stalled for 15.s\.$/)],
+    summary: [
+      expect.stringContaining('deleted before being committed'),
+      expect.stringMatching(/stalled for 2.min on orders-0, or/),
+      expect.stringMatching(/stalled for 15.s on orders-0\.$/),
+    ],
   })
-  expect(listHeadlines({ ...past, stalls, fromMs: period.toMs })[1]).toContain('stalled for at least 15')
+  expect(listHeadlines({ ...past, stalls, fromMs: period.toMs })[2]).toContain('stalled for at least 15')
+})
+
+it('names the partitions that were blocked while the group advanced', () => {
+  const stall = { group: 'billing', topic: 'orders', partition: 1, offset: 7, fromMs: at('14:01'), untilMs: at('14:04') }
+  const stalls = [stall, { ...stall, partition: 2 }, { ...stall, partition: 3, fromMs: at('14:05'), untilMs: at('14:06') }]
+  const past: GroupHistory = { ...toHistory(), stalls, activity: [{ fromMs: at('14:00'), toMs: at('14:05'), kind: 'advanced' }] }
+  expect(formatHistory(past, 'UTC')).toMatch(
+    /Advanced for 5.min, but orders-1 and 1 more partition made no progress for up to 3.min/,
+  )
+  expect(toJsonSummary(past)).toMatchObject({
+    summary: [expect.stringMatching(/^billing stalled for 3.min on orders-1 and 1 more partition\.$/)],
+    commits: [{ kind: 'advanced', stalledPartitions: ['orders-1', 'orders-2'] }],
+  })
+})
+
+it('rebuilds the history itself only if the app lacks the call', async () => {
+  const request = { group: 'billing', fromMs: 0, toMs: 1, bytesMax: null }
+  const [fromApp, rebuilt] = [toHistory(), toHistory()]
+  const read = (call: () => Promise<unknown>) =>
+    readGroupHistory({ app: { call: call as never }, rebuild: () => Promise.resolve(rebuilt) }, request)
+  expect(await read(() => Promise.resolve(fromApp))).toBe(fromApp)
+  expect(await read(() => Promise.reject(new Error('unknown call')))).toBe(rebuilt)
 })

@@ -22,7 +22,7 @@ it('explains a peak in order: who left, how long partitions stalled, and at whic
     range: { fromMs: 0, toMs: 120 * second },
     records: lags,
     events: [left],
-    stalls: [stall(3, 2 * second, 63 * second), stall(4, second, 64 * second)],
+    account: { stalls: [stall(3, 2 * second, 63 * second), stall(4, second, 64 * second)] },
   })
   expect(story.title).toBe('The lag of g peaked at 7,560 records')
   expect(story.about).toBe('2 partitions stalled, for up to 1 min 3 s.')
@@ -38,13 +38,19 @@ it('explains a peak in order: who left, how long partitions stalled, and at whic
 it('stays within its period, although stalls and events overlap it', () => {
   const range = { fromMs: 61 * second, toMs: 100 * second }
   const stalls = [stall(1, 0, 60 * second), stall(2, 40 * second, 70 * second)]
-  const { steps, longest } = explainLagPeriod({ group: 'g', range, records: lags, events: [left], stalls })
+  const { steps, longest } = explainLagPeriod({ group: 'g', range, records: lags, events: [left], account: { stalls } })
   expect(steps.filter(({ atMs }) => atMs < range.fromMs || atMs > range.toMs)).toEqual([])
   expect(longest).toMatchObject({ partition: 2, fromMs: 61 * second, untilMs: 70 * second })
 })
 
 it('reports nothing for a quiet period', () => {
-  const story = explainLagPeriod({ group: 'g', range: { fromMs: 0, toMs: second }, records: lags, events: [], stalls: [] })
+  const story = explainLagPeriod({
+    group: 'g',
+    range: { fromMs: 0, toMs: second },
+    records: lags,
+    events: [],
+    account: { stalls: [] },
+  })
   expect(story).toEqual({
     title: 'g had no lag',
     about: 'No stalled partitions were detected.',
@@ -56,14 +62,37 @@ it('reports nothing for a quiet period', () => {
 it('points out gaps in the data, and does not mistake an offset reset for catching up', () => {
   const reset = { ...left, kind: 'configuration', atMs: 90 * second, text: 'Group g was reset' } as const
   const records = lags.with(1, { atMs: 20 * second, value: null })
-  const story = explainLagPeriod({ group: 'g', range: { fromMs: 0, toMs: 120 * second }, records, events: [reset], stalls: [] })
+  const story = explainLagPeriod({
+    group: 'g',
+    range: { fromMs: 0, toMs: 120 * second },
+    records,
+    events: [reset],
+    account: { stalls: [] },
+  })
   expect(story.about).toBe('No data is available for the gaps in the chart.')
   expect(story.steps.map(({ title }) => title)).toEqual(['Lag of 7,560 records', 'Group g was reset'])
 })
 
+it.each([
+  ['records were deleted', { skips: [{ atMs: 119 * second, topic: 'orders', partition: 0, fromOffset: 7, recordsMax: 9 }] }],
+  ['the group made no commits', { activity: [{ kind: 'silent', fromMs: 0, toMs: 200 * second }] }],
+  ['its offsets jumped', { activity: [{ kind: 'jumped', fromMs: 90 * second, toMs: 90 * second }] }],
+  ['its commits have not been read yet', { isLoading: true }],
+] as const)('does not call a drop catching up if %s', (_, known) => {
+  const range = { fromMs: 0, toMs: 120 * second }
+  const { steps } = explainLagPeriod({ group: 'g', range, records: lags, events: [], account: { stalls: [], ...known } })
+  expect(steps.map(it => it.title)).not.toContain('Caught up')
+})
+
 it('does not call a drop across a gap catching up', () => {
   const records = lags.with(4, { atMs: 80 * second, value: null })
-  const { steps } = explainLagPeriod({ group: 'g', range: { fromMs: 0, toMs: 120 * second }, records, events: [], stalls: [] })
+  const { steps } = explainLagPeriod({
+    group: 'g',
+    range: { fromMs: 0, toMs: 120 * second },
+    records,
+    events: [],
+    account: { stalls: [] },
+  })
   expect(steps.map(({ title }) => title)).toEqual(['Lag of 7,560 records'])
 })
 

@@ -103,21 +103,25 @@ describe('a backlog that only timestamps show', () => {
   const stall = { group: 'g', topic: 't', partition: 3, offset: 7, fromMs: 10_000, untilMs: 90_000 }
   const samples = [rebuilt(10, 5), rebuilt(90, 500), rebuilt(100, 0), rebuilt(300, 0)]
   const records = toStoredLagPoints(samples.map(it => ({ ...it, lag: toEstimate(it.lag) })))
-  const explain = (more: Partial<LagObservations>, past: Partial<LagObservations['rebuilt']> = {}) =>
+  const explain = (more: Partial<LagObservations>, past: Partial<LagObservations['account']> = {}) =>
     explainLagPeriod({
       group: 'g',
       range,
       records,
-      stalls: [],
       events: [],
-      rebuilt: { stalls: [{ ...stall, isProbable: true }], events: [], activity, ...past },
+      account: {
+        stalls: [{ ...stall, isProbable: true }],
+        events: [],
+        activity: activity.filter(it => it.kind !== 'jumped'),
+        ...past,
+      },
       ...more,
     })
 
   it('gets both explanations, and the commits as evidence', () => {
     const { title, steps } = explain({})
     expect([title, ...steps.map(it => it.title)]).toEqual([
-      'g stalled for 1 min 20 s, or its producer delivered late',
+      'g stalled for 1 min 20 s on t-3, or its producer delivered late',
       'No progress from t-3 @ 7',
       'Committed in place for 1 min 20 s',
       'Lag of about 500 records',
@@ -126,7 +130,7 @@ describe('a backlog that only timestamps show', () => {
   })
 
   it('is a stall once a sample confirms it', () => {
-    const { title, steps } = explain({ stalls: [{ ...stall, fromMs: 80_000 }] })
+    const { title, steps } = explain({}, { stalls: [stall] })
     expect([title, steps[0]?.title, steps[0]?.note]).toEqual([
       'The lag of g peaked at about 500 records',
       'Stuck at t-3 @ 7',
@@ -165,9 +169,8 @@ it('explains a rebuilt peak with its stall, without taking a reset for catching 
     group: 'g',
     range,
     records: [...toStoredLagPoints([...samples, rebuilt(299, 0)]), { atMs: 299_001, value: null }],
-    stalls: [],
     events: [],
-    rebuilt: { stalls: [{ group: 'g', topic: 't', partition: 3, offset: 7, fromMs: 10_000, untilMs: 90_000 }], events },
+    account: { stalls: [{ group: 'g', topic: 't', partition: 3, offset: 7, fromMs: 10_000, untilMs: 90_000 }], events },
   })
   expect(steps.map(it => it.title)).toEqual(['a left', 'Stuck at t-3 @ 7', 'Lag of 500 records', 'Reset'])
   expect(about).toBe('1 partition stalled, for up to 1 min 20 s.')
@@ -175,7 +178,7 @@ it('explains a rebuilt peak with its stall, without taking a reset for catching 
 
 it('gives no all-clear for a period without data', () => {
   const explain = (...samples: LagSample[]) =>
-    explainLagPeriod({ group: 'g', range, records: toStoredLagPoints(samples), stalls: [], events: [] })
+    explainLagPeriod({ group: 'g', range, records: toStoredLagPoints(samples), events: [], account: { stalls: [] } })
   for (const explanation of [explain(), explain(rebuilt(5, null))])
     expect(explanation).toMatchObject({ title: 'The lag of g in this period is unknown', about: '' })
   expect(explain(sample(290, 0), sample(300, 0)).title).toBe('The lag of g in this period is only partly known')
