@@ -181,6 +181,8 @@ describe.each(Object.entries(routes))('an agent that is served by %s', (route, s
     const past = await agent.call('group_lag_history', { group: 'dashboards', since: '5m' })
     expect(past).toMatchObject({ group: 'dashboards', openInApp: expect.stringMatching(/&from=\d+&until=\d+/) as string })
     expect(past['commits']).not.toEqual([])
+    const short = await agent.call('group_lag_history', { group: 'dashboards', since: '5m', omitSamples: true })
+    expect(['samples' in past, 'samples' in short, 'peak' in short, 'commits' in short]).toEqual([true, false, true, true])
   })
 
   it("reads the connection's registry, or is told how to name one", async () => {

@@ -281,7 +281,7 @@ it('says what is missing: a permission, the budget, the past of a share group, o
   }))
 
 /** Consumes for 30 s, stops for 30 s, loses the 150 records of that time, and consumes for another 30 s. */
-async function loseRecords({ client, env: { clock }, sleep }: Simulated, afterFirstCommit: () => Promise<unknown>) {
+async function loseRecords({ client, env: { clock }, sleep }: Simulated) {
   await createTopics(client, [{ name: topic, partitions: 1 }])
   const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
   const consumer = new KafkaConsumer({ 'group.id': 'analytics', 'enable.auto.commit': false }, client)
@@ -291,34 +291,41 @@ async function loseRecords({ client, env: { clock }, sleep }: Simulated, afterFi
   for (let second = 1; second <= 90; second++) {
     await Promise.all(Array.from({ length: 5 }, () => producer.send({ topic, key: null, value: new Uint8Array(1) })))
     if (second <= 30 || second > 60) await consumer.commitSync([{ topic, partition: 0, offset: 5 * second }])
-    if (second === 1) await afterFirstCommit()
-    if (second === 60) await deleteRecordsBefore(client, [{ topic, partition: 0, offset: 300 }])
+    if (second === 60) await deleteRecordsBefore(client, [{ topic, partition: 0, beforeOffset: 300 }])
     await sleep(second === 60 ? 10_000 : 1_000)
   }
   return { group: 'analytics', fromMs, toMs: Math.floor(clock.nowMs()) }
 }
 
-const watchLoss = (simulated: Simulated, { call, connection }: Latecomer) =>
-  loseRecords(simulated, () => call('connections.update', { connection, backgroundLagHistory: true }))
+async function readAccount({ stream, connection }: Latecomer, request: TimeRange & { readonly group: string }): Promise<PastLag> {
+  const items = stream('groups.watchPastLag', { ...request, connection, isAccount: true }, new AbortController().signal)
+  for await (const item of items) if (item.isDone) return item
+  return expect.fail('the stream has ended early')
+}
+
+async function watchLoss(simulated: Simulated, { call, connection }: Latecomer) {
+  await call('connections.update', { connection, backgroundLagHistory: true })
+  await call('findings.group', { connection, group: 'analytics' })
+  return await loseRecords(simulated)
+}
 
 it('gives the same account of a loss whether or not it was watched, and knows more if it was', () =>
   simulateWithOneClock(simulated =>
     connect(simulated, async watcher => {
       const request = await watchLoss(simulated, watcher)
-      const watched = await watcher.call('groups.account', { ...request, connection: watcher.connection })
+      const watched = await readAccount(watcher, request)
       expect(watched.skips).toMatchObject([{ fromOffset: 150, recordsMax: 155, deletedRecords: 150 }])
       expect(watched.stalls).toMatchObject([{ offset: 150, isDeleted: true }])
       expect([watched.stalls[0]?.isProbable, watched.possibleStalls]).toEqual([undefined, []])
-      expect(watched.history.samples.some(it => !it.isRebuilt)).toBe(true)
-      await connect(simulated, async ({ call, connection }) => {
-        const late = await call('groups.account', { ...request, connection })
+      await connect(simulated, async latecomer => {
+        const late = await readAccount(latecomer, request)
         expect(watched.skips).toMatchObject(late.skips)
         expect(watched.activity.map(it => it.kind)).toEqual(late.activity.map(it => it.kind))
       })
 
       // This range has the deletion, but not the commit after it.
       const toMs = (watched.skips[0]?.atMs ?? 0) - 5_000
-      const { skips } = await watcher.call('groups.account', { ...request, toMs, connection: watcher.connection })
+      const { skips } = await readAccount(watcher, { ...request, toMs })
       expect(skips).toMatchObject([{ recordsMax: 150, isPending: true }])
       expect((await watcher.rebuild(request.group, request)).skips).toEqual([])
     }),
@@ -329,7 +336,7 @@ it('keeps a watched loss and stall if the commits are denied, and says that it c
     await addAcls(simulated.client, [onlyDescribe])
     await connect(simulated, async watcher => {
       const request = await watchLoss(simulated, watcher)
-      const { skips, stalls, omissions } = await watcher.call('groups.account', { ...request, connection: watcher.connection })
+      const { skips, stalls, omissions } = await readAccount(watcher, request)
       expect([skips, stalls]).toMatchObject([[{ recordsMax: 150 }], [{ offset: 150 }]])
       expect(omissions.at(-1)).toMatchObject({ reason: 'denied', message: expect.stringContaining('while the lag was sampled') })
     })
