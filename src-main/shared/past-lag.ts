@@ -1,6 +1,6 @@
 // Combines a group's sampled lag with the lag that was rebuilt afterwards.
 import type { LagHistory, LagSample } from '../contract/views/groups.ts'
-import type { TimeRange } from '../contract/views/past-lag.ts'
+import type { SkippedRecords, TimeRange } from '../contract/views/past-lag.ts'
 import { limitPartitions } from './lag-partitions.ts'
 
 type Moment = Pick<LagSample, 'atMs' | 'lag' | 'appendedPerSecond'> & { readonly gapSinceMs?: number | undefined }
@@ -51,6 +51,17 @@ export function fillGaps(sampled: LagHistory, rebuilt: LagHistory): LagHistory {
     samples: samples.map((sample, index) => markSeam(samples[index - 1], sample)),
     ...(partitionCount > partitions.length && { omittedPartitions: partitionCount - partitions.length }),
   })
+}
+
+/** A sampled rate is an average over 10 s, and the next poll may be a few seconds away. */
+const skipEffectMs = 15_000
+
+/** A sampled consume rate counts the records that a commit has skipped, so it is unknown after a skip, as a rebuilt one is. */
+export function omitSkipRates(history: LagHistory, skips: readonly SkippedRecords[]): LagHistory {
+  const periods = skips.filter(it => !it.isPending).map(({ atMs }) => ({ fromMs: atMs, toMs: atMs + skipEffectMs }))
+  if (periods.length === 0) return history
+  const isAffected = ({ atMs, isRebuilt }: LagSample) => !isRebuilt && periods.some(it => isInRange(it, atMs))
+  return { ...history, samples: history.samples.map(it => (isAffected(it) ? { ...it, committedPerSecond: null } : it)) }
 }
 
 const omitPeriods = (samples: readonly LagSample[], periods: readonly TimeRange[]): LagSample[] =>

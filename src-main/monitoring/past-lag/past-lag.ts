@@ -14,7 +14,7 @@ import { toLagHistory } from '../../sampling/lag-history/lag-queries.ts'
 import { storedSampleIntervalMs } from '../../sampling/lag-history/lag-recorder.ts'
 import type { RebuiltStretch } from '../../sampling/lag-history/rebuilt-stretches.ts'
 import { encodePartitionLags, encodePartitionList } from '../../sampling/lag-history/series-codec.ts'
-import { fillGaps, isInRange, listKnownPeriods } from '../../shared/past-lag.ts'
+import { fillGaps, isInRange, listKnownPeriods, omitSkipRates } from '../../shared/past-lag.ts'
 import { hourMs, minuteMs } from '../../shared/time/time-units.ts'
 import { waitForFirstSample } from '../large-group.ts'
 import { overlaySampled } from './account.ts'
@@ -73,7 +73,8 @@ export async function* watchPastLag(
 
 export async function loadAccount(monitor: ConnectionMonitor, request: PastLagRequest, signal: AbortSignal): Promise<PastLag> {
   const account = await loadPastLag(monitor, { ...request, isAccount: true }, signal)
-  return { ...account, history: fillGaps(await monitor.lagStore.read(request.group, request), account.history) }
+  const sampled = omitSkipRates(await monitor.lagStore.read(request.group, request), account.skips)
+  return { ...account, history: fillGaps(sampled, account.history) }
 }
 
 export async function loadPastLag(

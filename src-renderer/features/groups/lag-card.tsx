@@ -81,7 +81,7 @@ export function LagCard({ connection, group, feed, figures, past, topics, diagno
   const storedHistory = useStoredLag(connection, group, spanMs, zoom)
   // The previous range's samples stay while the next ones are loading.
   const stored = useLastDefined(storedHistory.data) ?? null
-  const history = useMemo(() => mergeLagHistory(stored, feed.history, past.history), [stored, feed.history, past.history])
+  const history = useMemo(() => mergeLagHistory(stored, feed.history, past.history, past.skips), [stored, feed.history, past])
   const lastMs = history.moments.at(-1)?.atMs ?? 0
   const pasts = useMemo(() => [past], [past])
   const firstMs = findChartStartMs(history.moments.find(it => !('isGap' in it) && it.isRebuilt !== true)?.atMs ?? 0, pasts)

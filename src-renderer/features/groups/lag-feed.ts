@@ -6,7 +6,8 @@ import { knownRecords } from '../../../src-main/contract/lag.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { csvCell } from '../../../src-main/shared/csv/csv-cell.ts'
-import { fillGaps } from '../../../src-main/shared/past-lag.ts'
+import type { SkippedRecords } from '../../../src-main/contract/views/past-lag.ts'
+import { fillGaps, omitSkipRates } from '../../../src-main/shared/past-lag.ts'
 import { joinLagSamples, toLagMoments, type LagMoment } from './lag-moments.ts'
 import { alignLagSamples, chooseMergedPartitions } from './merged-partitions.ts'
 
@@ -40,6 +41,7 @@ export function mergeLagHistory(
   stored: LagHistory | null,
   live: LagHistory | null,
   rebuilt: LagHistory | null = null,
+  skips: readonly SkippedRecords[] = [],
 ): MergedLag {
   const { partitions, omittedPartitions } = chooseMergedPartitions(stored, live)
   const restartsAtMs = stored?.restartsAtMs ?? []
@@ -53,7 +55,7 @@ export function mergeLagHistory(
     ...(omittedPartitions > 0 && { omittedPartitions }),
     ...(stored?.isDownsampled === true && { isDownsampled: true }),
   }
-  const { group: _, samples, ...merged } = rebuilt === null ? sampled : fillGaps(sampled, rebuilt)
+  const { group: _, samples, ...merged } = rebuilt === null ? sampled : fillGaps(omitSkipRates(sampled, skips), rebuilt)
   return { ...merged, moments: toLagMoments(samples) }
 }
 

@@ -186,7 +186,7 @@ export const texts = {
     ],
     total: 'All partitions',
     rateChart: 'Produce and consume rates',
-    commits: 'Commits in rebuilt periods:',
+    commits: 'Commits:',
     commitsOf: (group: string) => `Commits of ${group}`,
     pictureTitle: (group: string) => `Lag of ${group}`,
     openRecord: 'Open next record',

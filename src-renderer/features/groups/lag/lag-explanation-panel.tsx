@@ -17,7 +17,6 @@ import { extendToRise, explainLagPeriod, riseLookbackMs } from './lag-explanatio
 import styles from './lag.module.css'
 import { FindingNotes } from '../../../common/monitoring/finding-notes.tsx'
 import { toLifetimeKey } from '../../../common/monitoring/group-findings.tsx'
-import { SkipBanners } from '../commit-strip.tsx'
 import { listAlarmsDuring } from '../finding-lifetimes.ts'
 
 const words = texts.explanation
@@ -73,7 +72,6 @@ export function LagExplanationPanel({
   return (
     <section className={styles.story} aria-label={words.label}>
       <div className="grow">
-        {past === undefined && <SkipBanners pasts={[account]} range={range} />}
         <h2 className={styles.storyTitle}>{explanation.title}</h2>
         <p className="muted">
           {formatClockTime(range.fromMs)} – {formatClockTime(range.toMs)}. {account.isLoading ? '' : explanation.about}

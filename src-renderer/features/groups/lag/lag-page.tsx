@@ -14,7 +14,7 @@ import { greatestValue, type TimeRange } from '../../../charts/series.ts'
 import { useShownRange } from '../../../common/time/shown-range.ts'
 import { appendLineStyles, ChartKey } from '../../../charts/chart-legend.tsx'
 import { PastLagNote, RebuildOffer } from '../../../common/monitoring/past-lag-note.tsx'
-import type { RebuiltLag } from '../../../common/monitoring/use-past-lag.ts'
+import { usePastLag } from '../../../common/monitoring/use-past-lag.ts'
 import { Bar, Grow, Page, Scroll, Title } from '../../../widgets/layout/layout.tsx'
 import { Segmented } from '../../../widgets/controls/segmented.tsx'
 import { EmptyState, Loaded } from '../../../widgets/display/states.tsx'
@@ -58,6 +58,17 @@ export function LagPage({ connection }: { readonly connection: string }) {
   const { state, nowMs, series, legend, pasts, wholeRange, rebuild } = useLagChart(connection, shownRange, unit)
   // `lines` has the lag history of each group, and `colours` an entry for each group that is drawn.
   const { lines, range, groups, colours } = legend
+  // A zoomed range is explained for the drawn group with the highest lag in it.
+  const peakLine =
+    zoom === null
+      ? undefined
+      : findLineWithHighestPeak(
+          lines.filter(it => colours.has(it.group)),
+          zoom,
+        )
+  const peakPast = pasts.find(it => it.group === peakLine?.group)
+  // Its losses are shown even if the user has not chosen to rebuild the history.
+  const peakAccount = usePastLag(connection, peakPast === undefined ? (peakLine?.group ?? null) : null, shownRange)
   const marks = useRebalanceMarks(connection, noSingleGroup, range, colours)
   const waiting = useWaitingRecords(connection)
   const onOpen = (click: ChartClick) => {
@@ -97,7 +108,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
               <div className={styles.whole}>
                 <div className={styles.page}>
                   <div ref={chartsElement} className={styles.charts}>
-                    <SkipBanners pasts={pasts} range={range} />
+                    <SkipBanners pasts={[...pasts, peakAccount]} range={range} />
                     <LagCharts
                       series={series}
                       marks={marks}
@@ -127,13 +138,13 @@ export function LagPage({ connection }: { readonly connection: string }) {
                   </div>
                   <GroupLegend connection={connection} {...legend} />
                 </div>
-                {zoom !== null && (
-                  <PeakExplanation
+                {zoom !== null && peakLine !== undefined && (
+                  <LagExplanationPanel
                     connection={connection}
-                    lines={lines}
-                    drawnGroups={new Set(colours.keys())}
                     range={zoom}
-                    pasts={pasts}
+                    group={peakLine.group}
+                    records={peakLine.records}
+                    past={peakPast}
                   />
                 )}
               </div>
@@ -174,29 +185,6 @@ function WorstFinding({ connection, lines }: { readonly connection: string; read
     >
       <FindingLink connection={connection} about={about} isButton />
     </PageHead>
-  )
-}
-
-interface PeakExplanationProps {
-  readonly connection: string
-  readonly lines: readonly LagLine[]
-  readonly drawnGroups: ReadonlySet<string>
-  readonly range: TimeRange
-  readonly pasts: readonly RebuiltLag[]
-}
-
-/** Explains the selected range for the group with the highest lag in it. */
-function PeakExplanation({ connection, lines, drawnGroups, range, pasts }: PeakExplanationProps) {
-  const drawnLines = lines.filter(line => drawnGroups.has(line.group))
-  const worstLine = findLineWithHighestPeak(drawnLines, range)
-  return worstLine === undefined ? null : (
-    <LagExplanationPanel
-      connection={connection}
-      range={range}
-      group={worstLine.group}
-      records={worstLine.records}
-      past={pasts.find(it => it.group === worstLine.group)}
-    />
   )
 }
 

@@ -176,6 +176,14 @@ it('explains a rebuilt peak with its stall, without taking a reset for catching 
   expect(about).toBe('1 partition stalled, for up to 1 min 20 s.')
 })
 
+it('does not draw skipped records as consumed where the lag was sampled', () => {
+  const { isRebuilt: _, ...sampled } = rebuilt(0, 0)
+  const samples = [90, 100, 120].map(second => ({ ...sampled, atMs: second * 1_000, committedPerSecond: 300 }))
+  const skips = [{ atMs: 95_000, topic: 't', partition: 3, fromOffset: 7, recordsMax: 3_000 }]
+  const { moments } = mergeLagHistory(null, history(...samples), history(), skips)
+  expect(moments).toMatchObject([300, null, 300].map(committedPerSecond => ({ committedPerSecond })))
+})
+
 it('gives no all-clear for a period without data', () => {
   const explain = (...samples: LagSample[]) =>
     explainLagPeriod({ group: 'g', range, records: toStoredLagPoints(samples), events: [], account: { stalls: [] } })
