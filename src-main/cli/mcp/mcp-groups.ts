@@ -6,10 +6,9 @@ import { knownRecords, sumLags, toPartitionLag } from '../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../monitoring/diagnosis/groups/diagnose-group.ts'
-import { findHighest } from '../../sampling/lag-history/lag-series.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'
 import { formatVerdict } from '../own/lag/group-diagnoses.ts'
-import { summarizeHistory, toJsonPoint, toJsonSummary } from '../own/lag/history-output.ts'
+import { summarizeHistory, toJsonPeak, toJsonPoint, toJsonSummary } from '../own/lag/history-output.ts'
 import { parseHistoryRange, readGroupHistory } from '../own/lag/read-history.ts'
 import { localTimeZone } from '../own/records/selection-options.ts'
 import { tool } from './mcp-tool.ts'
@@ -194,7 +193,6 @@ export const groupLagHistory = tool({
     const summary = toJsonSummary(past, historyRowsMax)
     const link = { page: ['group', group], from: String(Math.floor(past.fromMs)), until: String(Math.ceil(past.toMs)) }
     if (!omitSamples) return { about: { ...summary, intervalMs }, rows: points.map(toJsonPoint), rowsAre: 'samples', link }
-    const peak = findHighest(points)
-    return { about: { ...summary, peak: peak === undefined ? null : toJsonPoint(peak) }, link }
+    return { about: { ...summary, peak: toJsonPeak(points) }, link }
   },
 })

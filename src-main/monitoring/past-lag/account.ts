@@ -44,6 +44,14 @@ export function overlaySampled(rebuilt: Account, { range, gaps, stalls, jumps }:
   }
 }
 
+/** Without this note, a group that never commits would seem to have had no trouble. */
+export function noteMissingCommits<Past extends Account & TimeRange>(past: Past): Past {
+  const { fromMs, toMs, activity, omissions } = past
+  if (activity.length > 0 || omissions.some(it => it.reason !== 'estimated')) return past
+  const message = 'The group had no committed offsets in this range, so its stalls and lost records are unknown.'
+  return { ...past, omissions: [...omissions, { fromMs, toMs, reason: 'uncommitted', message }] }
+}
+
 /** A commit keeps its own bound, because it may also have skipped records that were left. */
 function overlayDeletions(skips: readonly SkippedRecords[], jumps: readonly OffsetJump[], range: TimeRange): SkippedRecords[] {
   const toKey = (it: SkippedRecords) => `${it.topic} ${it.partition} ${it.fromOffset}`

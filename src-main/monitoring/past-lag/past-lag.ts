@@ -17,7 +17,7 @@ import { encodePartitionLags, encodePartitionList } from '../../sampling/lag-his
 import { fillGaps, isInRange, listKnownPeriods, omitSkipRates } from '../../shared/past-lag.ts'
 import { hourMs, minuteMs } from '../../shared/time/time-units.ts'
 import { waitForFirstSample } from '../large-group.ts'
-import { overlaySampled } from './account.ts'
+import { noteMissingCommits, overlaySampled } from './account.ts'
 import { loadGroupPast, readGroupPast } from './commits/commit-log.ts'
 import { EndOffsetLookup } from './end-offsets/end-offset-lookup.ts'
 import type { GroupPast } from './commits/group-past.ts'
@@ -74,7 +74,7 @@ export async function* watchPastLag(
 export async function loadAccount(monitor: ConnectionMonitor, request: PastLagRequest, signal: AbortSignal): Promise<PastLag> {
   const account = await loadPastLag(monitor, { ...request, isAccount: true }, signal)
   const sampled = omitSkipRates(await monitor.lagStore.read(request.group, request), account.skips)
-  return { ...account, history: fillGaps(sampled, account.history) }
+  return noteMissingCommits({ ...account, history: fillGaps(sampled, account.history) })
 }
 
 export async function loadPastLag(

@@ -7,6 +7,7 @@ import type { PastLag, TimeRange } from '../../contract/views/past-lag.ts'
 import { createDenialCache } from '../../sampling/polling/denial-cache.ts'
 import { createUnmonitoredPollingClient } from '../../sampling/polling/polling-client.ts'
 import { isInRange } from '../../shared/past-lag.ts'
+import { noteMissingCommits } from './account.ts'
 import { loadGroupPast } from './commits/commit-log.ts'
 import { EndOffsetLookup } from './end-offsets/end-offset-lookup.ts'
 import { createLogProbe } from './log-probe.ts'
@@ -56,5 +57,6 @@ export async function rebuildHistory(
   })
   const events = past.events.filter(it => isInRange(request, it.atMs))
   const unread = past.omissions.flatMap(omission => intersectPeriods([omission], [request]).map(it => ({ ...omission, ...it })))
-  return { ...range, ...found, events, remainingBytes: past.remainingBytes, omissions: [...unread, ...omissions] }
+  const { remainingBytes } = past
+  return noteMissingCommits({ ...range, ...found, events, remainingBytes, omissions: [...unread, ...omissions] })
 }

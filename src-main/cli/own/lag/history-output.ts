@@ -107,6 +107,13 @@ export function toJsonPoint(point: Point): Record<string, unknown> {
   }
 }
 
+/** The true peak may lie where the lag is unknown. */
+export function toJsonPeak(points: readonly Point[]): Record<string, unknown> | null {
+  const peak = findHighest(points)
+  if (peak === undefined) return null
+  return { ...toJsonPoint(peak), ...(points.some(it => !isComplete(it.lag)) && { isPartial: true }) }
+}
+
 const listStalls = ({ stalls, possibleStalls }: GroupHistory) =>
   [...stalls, ...possibleStalls].sort((a, b) => a.fromMs - b.fromMs)
 

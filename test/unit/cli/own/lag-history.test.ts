@@ -3,6 +3,7 @@ import {
   formatHistory,
   listHeadlines,
   summarizeHistory,
+  toJsonPeak,
   toJsonPoint,
   toJsonSummary,
 } from '../../../../src-main/cli/own/lag/history-output.ts'
@@ -119,6 +120,12 @@ it('names the partitions that were blocked while the group advanced', () => {
     summary: [expect.stringMatching(/^billing stalled for 3.min on orders-1 and 1 more partition\.$/)],
     commits: [{ kind: 'advanced', stalledPartitions: ['orders-1', 'orders-2'] }],
   })
+})
+
+it('marks the peak as partial if some of the lag is unknown', () => {
+  const known = [sample(10, 5), sample(20, 400)]
+  expect(toJsonPeak(known)).toEqual(toJsonPoint(sample(20, 400)))
+  expect(toJsonPeak([...known, sample(30, 0, { lag: toLag(null) })])).toMatchObject({ lag: 400, isPartial: true })
 })
 
 it('rebuilds the history itself only if the app lacks the call', async () => {
