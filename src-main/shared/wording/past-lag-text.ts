@@ -1,5 +1,4 @@
 // What the group's page and `lag --since` say about a group's past.
-import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { Stall } from '../../contract/views/groups.ts'
 import type { CommitPeriod, SkippedRecords, TimeRange } from '../../contract/views/past-lag.ts'
 import { formatList } from '../text/lists.ts'
@@ -27,9 +26,7 @@ function listStallsDuring(stalls: readonly Stall[], { fromMs, toMs }: TimeRange)
 const compareByCost = (a: Stall, b: Stall): number =>
   b.untilMs - b.fromMs - (a.untilMs - a.fromMs) || Number(a.isProbable === true) - Number(b.isProbable === true)
 
-const listPartitions = (stalls: readonly Stall[]): string[] => [
-  ...new Set(stalls.map(it => partitionName(it.topic, it.partition))),
-]
+const listPartitions = (stalls: readonly Stall[]): string[] => [...new Set(stalls.map(it => `${it.topic}-${it.partition}`))]
 
 function namePartitions(stalls: readonly Stall[]): string {
   const [first, ...others] = listPartitions(stalls)
