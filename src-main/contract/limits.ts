@@ -66,3 +66,6 @@ export const savedWindowCharsMax = 8_000_000
 
 /** The key in the preference `window` of the user's limit for the workers of all scans. */
 export const scanWorkersKey = 'scanWorkers'
+
+/** How many groups a command judges by their past commits. Each costs a few hundred lookups. */
+export const pastGroupsMax = 20

@@ -1,21 +1,14 @@
-import { setTimeout } from 'node:timers/promises'
-import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import { knownRecords, sumLags, toPartitionLag } from '../../contract/lag.ts'
-import type { GroupDiagnosis } from '../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../monitoring/diagnosis/groups/diagnose-group.ts'
-import type { ClusterApi } from '../connection/command-workbench.ts'
-import { formatVerdict } from '../own/lag/group-diagnoses.ts'
+import { formatVerdict, toShownState, waitForDiagnosis } from '../own/group-diagnosis.ts'
 import { summarizeHistory, toJsonPeak, toJsonPoint, toJsonSummary } from '../own/lag/history-output.ts'
 import { parseHistoryRange, readGroupHistory } from '../own/lag/read-history.ts'
 import { localTimeZone } from '../own/records/selection-options.ts'
 import { tool } from './mcp-tool.ts'
 
-/** Spans the 5 s commit interval of most clients. */
-const verdictTimeoutMs = 6_000
-const verdictRetryAfterMs = 400
 const rebalancesMax = 20
 const historyRowsMax = 100
 
@@ -68,7 +61,9 @@ export const groupLag = tool({
     const detail = await cluster.call('groups.detail', { group })
     const partitions = listRelevantPartitions(detail)
     const lag = sumLags(partitions.map(toPartitionLag))
-    const { verdict, isUnjudged } = await waitForDiagnosis(cluster, detail)
+    const readDiagnosis = () => cluster.call('findings.group', { group, waitsForPast: true })
+    const sampled = await waitForDiagnosis(readDiagnosis, toShownState(detail), { waitsForCommit: true })
+    const { verdict, isUnjudged } = sampled ?? diagnoseGroup({ detail })
     const rebalances = withRebalances ? await cluster.run('groups.rebalances', { group }, { until: () => true }) : undefined
     const notChecked = [
       ...detail.missing,
@@ -134,24 +129,6 @@ const toJsonRebalance = ({ atMs, reason, membersAfter, movedTotal, unsettledMs }
   movedPartitions: movedTotal,
   durationMs: unsettledMs === null ? null : Math.round(unsettledMs),
 })
-
-/** Waits for a diagnosis that does not contradict `detail`, and for a commit if the members' consume rate is still unknown. */
-async function waitForDiagnosis(cluster: ClusterApi, detail: GroupDetail): Promise<GroupDiagnosis> {
-  const { group, lag } = detail.summary
-  const deadlineMs = performance.now() + verdictTimeoutMs
-  for (;;) {
-    const diagnosis = await cluster.call('findings.group', { group, waitsForPast: true }).catch(() => null)
-    // The user may be allowed to describe a group that the cluster does not list.
-    if (diagnosis === null) return diagnoseGroup({ detail })
-    const { verdict, members, readPerSecond, asOfMs } = diagnosis
-    const isCurrent =
-      asOfMs >= detail.asOfMs || (isDeepStrictEqual(diagnosis.lag, lag) && members.length === detail.members.length)
-    const isAwaitingCommit = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
-    if (isCurrent && !isAwaitingCommit) return diagnosis
-    if (performance.now() >= deadlineMs) return isCurrent ? diagnosis : diagnoseGroup({ detail })
-    await setTimeout(verdictRetryAfterMs)
-  }
-}
 
 export const groupLagHistory = tool({
   name: 'group_lag_history',

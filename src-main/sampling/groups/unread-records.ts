@@ -77,7 +77,7 @@ export class UnreadRecords {
 }
 
 /** Stores what it learns in each backlog's `history`, and returns the backlogs in which it has fetched. Never throws. */
-export async function dateBacklogs<T extends TrackedBacklog>(backlogs: readonly T[], options: ReadOptions<T>): Promise<T[]> {
+async function dateBacklogs<T extends TrackedBacklog>(backlogs: readonly T[], options: ReadOptions<T>): Promise<T[]> {
   let open = backlogs
   for (let round = 0; round < roundsMax && open.length > 0; round++) open = await lookUp(open.filter(options.mayRead), options)
   const toFetch = backlogs.filter(it => options.mayRead(it) && needsFetch(it, options)).slice(0, fetchesMax)

@@ -115,7 +115,7 @@ function listGroupPartitions({ members }: GroupDetails, offsets: readonly Commit
 export async function lookUpOffsets(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
-  at: 'earliest' | 'latest',
+  at: 'earliest' | 'latest' | number,
   options: RetryOptions,
 ): Promise<ReadonlyMap<string, number>> {
   const queries = new Map(partitions.map(({ topic, partition }) => [partitionName(topic, partition), { topic, partition, at }]))

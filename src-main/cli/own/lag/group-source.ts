@@ -23,9 +23,7 @@ interface ListedGroups {
   fetchLags(): Promise<readonly GroupResult[]>
 }
 
-export type GroupReader =
-  | { readonly client: KafkaClient; readonly app?: never }
-  | { readonly app: AppCalls; readonly client?: never }
+type GroupReader = { readonly client: KafkaClient; readonly app?: never } | { readonly app: AppCalls; readonly client?: never }
 
 export type GroupSource = GroupReader & {
   /** Lists the consumer groups, and those of `extraTypes`. */
@@ -97,7 +95,7 @@ export const fetchDetailFromApp = (app: AppCalls, group: string, signal: AbortSi
 export const isGroupDenial = (error: unknown): boolean =>
   isDenial(error) || (error instanceof FailureError && error.failure.kafkaError?.endsWith('_AUTHORIZATION_FAILED') === true)
 
-/** The app's first polls do not yet show how old a backlog is, which the command can find out at once. */
+/** An app that has sampled for less than this knows no more than the command can find out. */
 export const samplerWarmUpMs = 10_000
 
 /** Returns the observer if it knows more than the command can find out. On a remote cluster, that takes some sampling. */

@@ -4,7 +4,7 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { isCaughtUp, knownRecords, type Lag, sumLags } from '../../../contract/lag.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { formatVerdict } from './group-diagnoses.ts'
+import { formatVerdict } from '../group-diagnosis.ts'
 
 /** Only this many groups are explained, because each diagnosis needs several requests. */
 export const explainedGroupsMax = 100

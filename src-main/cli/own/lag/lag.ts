@@ -1,13 +1,13 @@
 // The `lag` command. Each refresh fetches the lag of the groups by topic, and prints it as a table. It also diagnoses the groups that are
 // lagging, and prints the reason for each to standard error. With `--watch`, this repeats until Ctrl-C.
-import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
+import type { CommandWorkbench } from '../../connection/command-workbench.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
-import { GroupDiagnoses } from './group-diagnoses.ts'
-import { findWatchingApp, type GroupSource, openGroupSource } from './group-source.ts'
+import { diagnoseGroups, type DiagnosisSources, listGroupsWithFindings } from './group-diagnoses.ts'
+import { findWatchingApp, openGroupSource } from './group-source.ts'
 import { flag, type Option, text, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import { formatLag } from '../../../shared/wording/lag-text.ts'
@@ -20,7 +20,6 @@ import { historyOptions, printHistory } from './print-history.ts'
 import { fetchGroupTopicLags, type GroupTopicLag } from './topic-lags.ts'
 
 const defaultIntervalMs = 2_000
-const concurrentDiagnosesMax = 8
 /** At most this many groups that lag for the same reason get a line each. The rest are summarized in one line. */
 const similarReasonsMax = 10
 const clearScreen = '\u001b[H\u001b[2J'
@@ -44,11 +43,7 @@ const options = {
 type Context = CommandContext<typeof options>
 
 /** What the command keeps from one refresh to the next. */
-interface Session {
-  readonly source: GroupSource
-  /** The app that is observing this cluster, which can improve the explanations. */
-  readonly runningApp: AppCalls | undefined
-  readonly diagnoses: GroupDiagnoses
+interface Session extends Omit<DiagnosisSources, 'signal'> {
   /** The lag that was last printed for each group and topic. */
   readonly previousLags: Map<string, Lag>
 }
@@ -73,26 +68,35 @@ export const lag = defineCommand({
     // JSON output has no explanations, so it does not need an observer.
     const observer = given.json ? undefined : (await cluster.resolve()).observer
     const runningApp = source.app ?? (await findWatchingApp(observer, io.signal))
-    const session: Session = { source, runningApp, diagnoses: new GroupDiagnoses(source, runningApp), previousLags: new Map() }
-    do {
-      const printedRows = await refresh(context, session).catch((error: unknown) => {
-        // Ctrl-C cancels the calls to the app, and is the normal end of `--watch`.
-        if (given.watch && io.signal.aborted) return []
-        throw error
-      })
-      for (const it of printedRows) session.previousLags.set(toRowKey(it), it.lag)
-      if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
-    } while (given.watch && !io.signal.aborted)
+    let workbench: CommandWorkbench | undefined
+    async function openCluster() {
+      const { createCommandWorkbench } = await import('../../connection/command-workbench.ts')
+      workbench ??= createCommandWorkbench(context, { reads: 'cli', writes: 'cli' })
+      return await workbench.open(io.signal)
+    }
+    const session: Session = { source, runningApp, openCluster, isWatching: given.watch, previousLags: new Map() }
+    await printLags(context, session).finally(() => workbench?.close())
   },
 })
+
+async function printLags(context: Context, session: Session): Promise<void> {
+  const { given, io } = context
+  do {
+    const printedRows = await refresh(context, session).catch((error: unknown) => {
+      // Ctrl-C cancels the calls to the app, and is the normal end of `--watch`.
+      if (given.watch && io.signal.aborted) return []
+      throw error
+    })
+    for (const it of printedRows) session.previousLags.set(toRowKey(it), it.lag)
+    if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
+  } while (given.watch && !io.signal.aborted)
+}
 
 const toRowKey = ({ group, topic }: GroupTopicLag): string => `${group} ${topic}`
 
 /** Fetches and prints the lags once, and returns the rows that it has printed. */
-async function refresh(
-  { given, io }: Context,
-  { source, runningApp, diagnoses, previousLags }: Session,
-): Promise<readonly GroupTopicLag[]> {
+async function refresh({ given, io }: Context, session: Session): Promise<readonly GroupTopicLag[]> {
+  const { source, runningApp, previousLags } = session
   const fetchedAtMs = Date.now()
   const isFirstRefresh = previousLags.size === 0
   const fetchedRows = await fetchGroupTopicLags(source, given.group, io, {
@@ -105,7 +109,13 @@ async function refresh(
   }
   // Groups that the user has named each get their own line.
   const similarMax = given.group.length > 0 ? explainedGroupsMax : similarReasonsMax
-  const { rows, reasons } = await explainLags(fetchedRows, fetchedAtMs, diagnoses, io.signal, similarMax)
+  const sources = { ...session, signal: io.signal }
+  const diagnose: Diagnose = groups =>
+    diagnoseGroups(
+      groups.map(it => ({ ...it, asOfMs: fetchedAtMs })),
+      sources,
+    )
+  const { rows, reasons } = await explainLags(fetchedRows, await listGroupsWithFindings(runningApp), diagnose, similarMax)
   await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
   if (isFirstRefresh) reportRemovedRecords(rows, io)
   for (const reason of reasons) io.printError(reason)
@@ -113,27 +123,26 @@ async function refresh(
   return rows
 }
 
+type Diagnose = (groups: readonly Pick<GroupTopicLag, 'group' | 'lag'>[]) => Promise<ReadonlyMap<string, GroupDiagnosis>>
+
 /**
  * Diagnoses the groups that need an explanation, and returns the lines to print (`reasons`).
- * `rows` were fetched at `atMs`, but a diagnosis measures the lag again, and on a busy topic gets another number. So this also returns the
+ * A diagnosis measures the lag again, and on a busy topic gets another number. So this also returns the
  * rows with the lags that the diagnoses have measured. That way, the table and the explanations agree.
  */
 export async function explainLags(
   rows: readonly GroupTopicLag[],
-  atMs: number,
-  diagnoses: Pick<GroupDiagnoses, 'keepOnly' | 'listGroupsWithFindings' | 'diagnoseSince'>,
-  signal: AbortSignal,
+  groupsWithFindings: ReadonlySet<string>,
+  diagnose: Diagnose,
   similarMax: number = similarReasonsMax,
 ): Promise<{ readonly rows: readonly GroupTopicLag[]; readonly reasons: readonly string[] }> {
-  // Forget the groups that have disappeared since the last refresh.
-  diagnoses.keepOnly(new Set(rows.map(it => it.group)))
-  const { selectedGroups, skippedCount } = selectGroupsToExplain(rows, await diagnoses.listGroupsWithFindings())
-  const results = await mapConcurrently(selectedGroups, concurrentDiagnosesMax, async ({ group, lag }) => {
-    // A group whose diagnosis fails is left without an explanation.
-    const diagnosis = await diagnoses.diagnoseSince(group, { atMs, lag }, signal).catch(() => undefined)
+  const { selectedGroups, skippedCount } = selectGroupsToExplain(rows, groupsWithFindings)
+  const diagnoses = await diagnose(selectedGroups)
+  const inRowOrder = selectedGroups.flatMap(({ group }) => {
+    const diagnosis = diagnoses.get(group)
     return diagnosis === undefined ? [] : [[group, diagnosis] as const]
   })
-  const diagnosesByGroup = new Map(results.flat())
+  const diagnosesByGroup = new Map(inRowOrder)
   const diagnosedLags = new Map([...diagnosesByGroup].map(([group, diagnosis]) => [group, indexTopicLags(diagnosis)]))
   const reasons = formatLagReasons(diagnosesByGroup, similarMax)
   if (skippedCount > 0) reasons.push(`not explained: ${plural(skippedCount, 'group')} with less lag; choose one with --group`)

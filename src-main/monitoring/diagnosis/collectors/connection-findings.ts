@@ -20,6 +20,7 @@ import { ClusterStateCollector, type DiagnosisSources } from './cluster-state-co
 import { GroupPasts, hasOldRecords } from './group-pasts.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { knownLagMs } from '../../../contract/lag.ts'
+import { pastGroupsMax } from '../../../contract/limits.ts'
 import { GroupFindings } from './group-findings.ts'
 import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 import { watched } from '../../../base/scheduling/watch.ts'
@@ -44,8 +45,6 @@ const sampleTimeoutMs = 3_000
 /** The shorter wait while a broker is down. A killed broker delays a poll for seconds, and client activity is known without it. */
 const sampleTimeoutWhileDownMs = 750
 
-/** How many groups one request judges by their past commits. Each costs a few hundred lookups. */
-const pastGroupsMax = 20
 const concurrentPastsMax = 5
 
 /** The diagnosis of one connection, computed on demand. */
@@ -62,6 +61,7 @@ export class ConnectionFindings {
   readonly #recordInspector: RecordInspector | undefined
   readonly #recentEvaluation: EvaluationCache<Evaluation>
   readonly #denials = new DuplicateDenials()
+  #nextEvaluation: Promise<Evaluation> | undefined
   #list = new FindingList()
   #episodes: Episodes | undefined
   /** When the client activity was last reset. */
@@ -127,17 +127,30 @@ export class ConnectionFindings {
   /** Diagnoses one group. Returns null if the cluster does not list it. A page reads the group's past in the background instead. */
   async ofGroup(group: string, { waitsForPast = false } = {}): Promise<GroupDiagnosis | null> {
     const needsNewRound = await this.#openGroup(group, waitsForPast)
-    await this.#recentEvaluation.get({ maxAgeMs: needsNewRound ? 0 : openGroupFreshMs })
+    await (needsNewRound ? this.#evaluateAgain() : this.#recentEvaluation.get({ maxAgeMs: openGroupFreshMs }))
     const diagnosis = this.#groupFindings.diagnose(group)
     return diagnosis && selectForGroup(group, diagnosis, await this.#recentEvaluation.get())
+  }
+
+  /** The groups that were waiting for the same poll share one evaluation. */
+  #evaluateAgain(): Promise<Evaluation> {
+    const { timers } = this.#sources.monitor.client.env
+    this.#nextEvaluation ??= new Promise<void>(resolve => timers.soon(resolve)).then(() => {
+      this.#nextEvaluation = undefined
+      return this.#recentEvaluation.get({ maxAgeMs: 0 })
+    })
+    return this.#nextEvaluation
   }
 
   /** Returns whether the last evaluation is outdated. */
   async #openGroup(name: string, waitsForPast: boolean): Promise<boolean> {
     const { needsNewRound } = await this.#groupFindings.openGroup(name)
-    const group = this.#sources.monitor.sampler.listed(name)
+    const { monitor } = this.#sources
+    const group = monitor.sampler.listed(name)
     if (!waitsForPast || group === undefined || this.#pasts?.isNeeded(group, { undated: true }) !== true) return needsNewRound
     await this.#pasts.read(group)
+    // The first sample tells neither the age of the waiting records nor the members.
+    if (group.lag.now.stepMs === Infinity) await waitForFreshSample(monitor, sampleTimeoutMs)
     return true
   }
 

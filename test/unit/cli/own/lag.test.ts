@@ -1,45 +1,36 @@
 import { expect, it } from 'vitest'
 import { explainLags } from '../../../../src-main/cli/own/lag/lag.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
+import type { GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { one } from '../../monitoring/diagnosis/group-samples.ts'
 
+const diagnoseEach = (diagnose: (group: string) => GroupDiagnosis) => async (groups: readonly { group: string }[]) =>
+  new Map(groups.toReversed().map(({ group }) => [group, diagnose(group)]))
+const diagnoseAlike = diagnoseEach(() => diagnoseGroup(one([0, 9_500, 'a'])))
+
 it('the table and the explanation state the same lag, although records arrive in between', async () => {
-  const diagnoses = {
-    keepOnly: () => undefined,
-    listGroupsWithFindings: async () => new Set<string>(),
-    diagnoseSince: async () => diagnoseGroup(one([0, 9_500, 'a'])),
-  }
   const row = { group: 'g', topic: 't', lag: toLag(7_075), partitions: 1 }
-  expect(await explainLags([row], 0, diagnoses, new AbortController().signal)).toEqual({
+  expect(await explainLags([row], new Set(), diagnoseAlike)).toEqual({
     rows: [{ ...row, lag: toLag(9_500) }],
     reasons: [expect.stringContaining('9,500 records')],
   })
 })
 
 it('explains the groups with findings or the highest lag, and counts the others', async () => {
-  const diagnoses = {
-    keepOnly: () => undefined,
-    listGroupsWithFindings: async () => new Set(['g0']),
-    diagnoseSince: async () => diagnoseGroup(one([0, 9_500, 'a'])),
-  }
   const rows = Array.from({ length: 102 }, (_, lag) => ({ group: `g${lag}`, topic: 't', lag: toLag(lag), partitions: 1 }))
-  const { reasons } = await explainLags(rows, 0, diagnoses, new AbortController().signal)
+  const { reasons } = await explainLags(rows, new Set(['g0']), diagnoseAlike)
   expect(reasons.slice(0, 2).map(it => it.split(':')[0])).toEqual(['g0', 'g3'])
   expect(reasons.at(-1)).toContain('not explained: 2 groups')
 })
 
 it('explains the ten highest lags of one kind, and summarizes the others in one line', async () => {
-  const diagnoses = {
-    keepOnly: () => undefined,
-    listGroupsWithFindings: async () => new Set<string>(),
-    diagnoseSince: async (group: string) => ({
-      ...diagnoseGroup(one([0, Number(group), 'a'])),
-      verdict: { tone: 'info', main: group === '1' ? 'Rare.' : `Common for ${group} s.`, rest: '', finding: null } as const,
-    }),
-  }
+  const diagnose = diagnoseEach(group => ({
+    ...diagnoseGroup(one([0, Number(group), 'a'])),
+    verdict: { tone: 'info', main: group === '1' ? 'Rare.' : `Common for ${group} s.`, rest: '', finding: null } as const,
+  }))
   const rows = Array.from({ length: 30 }, (_, index) => ({ group: `${index + 1}`, topic: 't', lag: toLag(1), partitions: 1 }))
-  const { reasons } = await explainLags(rows, 0, diagnoses, new AbortController().signal)
+  const { reasons } = await explainLags(rows, new Set(), diagnose)
   expect(reasons).toEqual([
     '1: Rare.',
     ...rows.slice(-10).map(({ group }) => `${group}: Common for ${group} s.`),

@@ -3,7 +3,7 @@ import { type Lag, toLag, unknownLag, type LagTrend } from '../../../../src-main
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
-import { WatchedTotals } from '../../../../src-main/cli/own/lag/watched-totals.ts'
+import { WatchedTotals } from './watched-totals.ts'
 import { createGroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
 import { bulk } from '../../../helpers/project/bulk.ts'
 import { reading } from './group-samples.ts'
@@ -384,7 +384,7 @@ it('judges a stuck partition by its own history while the other one is caught up
 })
 
 describe('the headline', () => {
-  /** Samples a group every 2 s, as the CLI does, and diagnoses each sample. */
+  /** Samples a group every 2 s, and diagnoses each sample. */
   function watch(seconds: number, produced: (second: number) => number, consumed: (second: number) => number) {
     const progress = new GroupProgress()
     const totals = new WatchedTotals()

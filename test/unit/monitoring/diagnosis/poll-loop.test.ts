@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { WatchedTotals } from '../../../../src-main/cli/own/lag/watched-totals.ts'
+import { WatchedTotals } from './watched-totals.ts'
 import type { GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'

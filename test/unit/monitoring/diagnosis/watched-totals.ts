@@ -1,12 +1,12 @@
-import { liveHistoryMs } from '../../../contract/limits.ts'
-import type { GroupDetail } from '../../../contract/views/groups.ts'
-import type { LagTotal } from '../../../monitoring/diagnosis/groups/trend/lag-points.ts'
+import { liveHistoryMs } from '../../../../src-main/contract/limits.ts'
+import type { GroupDetail } from '../../../../src-main/contract/views/groups.ts'
+import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-points.ts'
 
 /** The newest samples are kept however old they are, so that a long refresh interval still shows a trend. */
 const keptSamplesMin = 8
 
 /**
- * The history of a group's total lag and commit rate, as the CLI samples it. It covers the same time as the app's history, so that both
+ * The history of a group's total lag and commit rate, from a test's readings. It covers the same time as the app's history, so that both
  * report the same trend.
  */
 export class WatchedTotals {
