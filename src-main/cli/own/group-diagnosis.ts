@@ -28,9 +28,13 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
 /** False while the sampler lacks the group's offsets or members. */
 export const isExamined = ({ topicLags, findings }: GroupDiagnosis): boolean => topicLags !== undefined || findings.length > 0
 
+/** Whether the members' next commit would tell their consume rate, and with it the verdict. */
+export const isAwaitingCommit = ({ verdict, members, readPerSecond }: GroupDiagnosis): boolean =>
+  verdict.tone === 'info' && members.length > 0 && readPerSecond === null
+
 /**
- * Repeats `read` until the sampler's diagnosis does not contradict `shown`. With `waitsForCommit`, it also waits while the members'
- * consume rate is unknown. Returns undefined if the sampler has no such diagnosis, for example because the group is not listed.
+ * Repeats `read` until the sampler's diagnosis does not contradict `shown`. With `waitsForCommit`, it also waits while `isAwaitingCommit`.
+ * Returns undefined if the sampler has no such diagnosis, for example because the group is not listed.
  */
 export async function waitForDiagnosis(
   read: () => Promise<GroupDiagnosis | null>,
@@ -41,11 +45,10 @@ export async function waitForDiagnosis(
   for (;;) {
     const diagnosis = await read().catch(() => null)
     if (diagnosis === null) return undefined
-    const { verdict, members, readPerSecond, asOfMs, lag } = diagnosis
+    const { members, asOfMs, lag } = diagnosis
     const isSame = isDeepStrictEqual(lag, shown.lag) && members.length === (shown.memberCount ?? members.length)
     const isCurrent = asOfMs >= shown.asOfMs || isSame
-    const isAwaitingCommit = waitsForCommit && verdict.tone === 'info' && members.length > 0 && readPerSecond === null
-    if (isCurrent && isExamined(diagnosis) && !isAwaitingCommit) return diagnosis
+    if (isCurrent && isExamined(diagnosis) && !(waitsForCommit && isAwaitingCommit(diagnosis))) return diagnosis
     if (performance.now() >= deadlineMs) return isCurrent ? diagnosis : undefined
     await setTimeout(retryAfterMs)
   }

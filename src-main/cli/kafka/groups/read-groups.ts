@@ -9,7 +9,7 @@ import {
 import type { CommittedOffset } from '../../../../broker-core/client/admin/group-offsets.ts'
 import type { ListedGroup } from '../../../../broker-core/client/admin/groups.ts'
 import { readOffsetsOfGroups } from '../../../../broker-core/client/admin/offsets-of-groups.ts'
-import { listOffsets } from '../../../../broker-core/client/admin/offsets.ts'
+import { listOffsets, type OffsetSpec } from '../../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient, RetryOptions } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -115,7 +115,7 @@ function listGroupPartitions({ members }: GroupDetails, offsets: readonly Commit
 export async function lookUpOffsets(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
-  at: 'earliest' | 'latest' | number,
+  at: OffsetSpec,
   options: RetryOptions,
 ): Promise<ReadonlyMap<string, number>> {
   const queries = new Map(partitions.map(({ topic, partition }) => [partitionName(topic, partition), { topic, partition, at }]))

@@ -1,4 +1,5 @@
 // Gets the diagnoses that `lag` prints: from an app that is sampling the cluster, or else from the sampler that `doctor` and MCP would use.
+import { setMaxListeners } from 'node:events'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
@@ -11,12 +12,10 @@ import { fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
 import { lookUpOffsets } from '../../kafka/groups/read-groups.ts'
-import { isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
+import { isAwaitingCommit, isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
 import { fetchDetailFromApp, type GroupSource } from './group-source.ts'
 
 const concurrentDetailsMax = 8
-/** Waiting for a commit would take seconds on a healthy cluster. */
-const waitOptions = { waitsForCommit: false }
 
 export interface DiagnosisSources {
   readonly source: GroupSource
@@ -35,12 +34,15 @@ export async function diagnoseGroups(
   groups: readonly GroupState[],
   sources: DiagnosisSources,
 ): Promise<ReadonlyMap<string, GroupDiagnosis>> {
-  const { runningApp: app, signal } = sources
+  const { runningApp: app, isWatching, signal } = sources
+  // Each request to the app adds a listener.
+  setMaxListeners(0, signal)
   const diagnoses = new Map<string, GroupDiagnosis>()
-  async function collect(states: readonly GroupState[], read: ReadDiagnosis) {
+  async function collect(states: readonly GroupState[], read: ReadDiagnosis, { waitsForCommit = false } = {}) {
     const collectOne = async (shown: GroupState, waitsForPast: boolean) => {
       const { group } = shown
-      const diagnosis = await waitForDiagnosis(() => read({ group, waitsForPast }), shown, waitOptions)
+      const options = { waitsForCommit: waitsForCommit && waitsForPast }
+      const diagnosis = await waitForDiagnosis(() => read({ group, waitsForPast }), shown, options)
       if (diagnosis !== undefined && isExamined(diagnosis)) diagnoses.set(group, diagnosis)
     }
     await Promise.all(states.slice(0, pastGroupsMax).map(it => collectOne(it, true)))
@@ -48,21 +50,24 @@ export async function diagnoseGroups(
   }
   if (app !== undefined)
     await collect(groups, it => app.call('findings.group', { ...it, connection: app.connection }, { signal }))
-  // A proxy, for example, diagnoses no groups.
-  const remaining = groups.filter(it => !diagnoses.has(it.group))
+  // A proxy diagnoses no groups, and an app may have only just begun to sample.
+  const remaining = groups.filter(({ group }) => {
+    const diagnosis = diagnoses.get(group)
+    return diagnosis === undefined || (!isWatching && isAwaitingCommit(diagnosis))
+  })
   const results = await mapConcurrently(remaining, concurrentDetailsMax, it => readGroup(it.group, sources).catch(() => []))
   const activeFirst = results.flat().sort((one, other) => other.detail.members.length - one.detail.members.length)
   const sampled = activeFirst
     .filter(it => it.needsSampler)
     .map(({ detail }) => ({ group: detail.summary.group, ...toShownState(detail) }))
   const cluster = sampled.length === 0 ? undefined : await sources.openCluster().catch(() => undefined)
-  if (cluster !== undefined) await collect(sampled, it => cluster.call('findings.group', it))
+  if (cluster !== undefined) await collect(sampled, it => cluster.call('findings.group', it), { waitsForCommit: !isWatching })
   for (const { detail } of activeFirst)
     if (!diagnoses.has(detail.summary.group)) diagnoses.set(detail.summary.group, diagnoseGroup({ detail }))
   return diagnoses
 }
 
-/** Starting a sampler takes longer than the rest of the command, and it would say no more about records that have only just arrived. */
+/** Starting a sampler or waiting for a commit takes longer than the rest of the command, so records that have just arrived get neither. */
 async function readGroup(group: string, { source: { client, app }, isWatching, signal }: DiagnosisSources) {
   if (app !== undefined) return [{ detail: await fetchDetailFromApp(app, group, signal), needsSampler: false }]
   const detail = await fetchGroupDetail(group, { client, lagTracker: undefined, nowMs: Date.now, signal })
@@ -71,7 +76,8 @@ async function readGroup(group: string, { source: { client, app }, isWatching, s
 
 async function mayHaveOldRecords(client: KafkaClient, { partitions, asOfMs }: GroupDetail): Promise<boolean> {
   const lagging = partitions.filter(it => (it.lag ?? 0) > 0)
-  const recentOffsets = await lookUpOffsets(client, lagging, Math.floor(asOfMs - fallingBehindLagMs), { timeoutMs: 5_000 })
+  const timestampMs = Math.floor(asOfMs - fallingBehindLagMs)
+  const recentOffsets = await lookUpOffsets(client, lagging, { timestampMs }, { timeoutMs: 5_000 })
   return lagging.some(({ topic, partition, committed }) => {
     const firstRecentOffset = recentOffsets.get(partitionName(topic, partition)) ?? -1
     return firstRecentOffset < 0 || firstRecentOffset > (committed ?? 0)
