@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { CommandIo } from '../../src-main/cli/shell/io.ts'
 import { readRunningApp } from '../../src-main/cli/connection/find-running-apps.ts'
 import { clusterRunningIn } from '../../src-main/cli/connection/running-cluster.ts'
-import { samplerWarmUpMs } from '../../src-main/cli/own/lag/group-source.ts'
+import { slowPolling } from '../helpers/app/verdicts.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
 import { connectWorkbench } from '../helpers/app/workbench-call.ts'
@@ -148,23 +148,16 @@ it('watches through the app, with fresh rows in the order of the members', async
   expect(refreshes).toMatchObject([9, 10].map(lag => [{ topic: 'payments' }, { topic: 'audit', lag }]))
 })
 
-it('takes explanations only from an app that is already sampling the cluster', async () => {
+it('has the app sample the cluster for the explanations, but not for the past', async () => {
   needsPassword = false
   onTestFinished(() => void (needsPassword = true))
   const calls = clusterRunningIn(app.dataFolder, '')
   const connection = connectionIds.get('open') ?? ''
   const args = ['lag', '-c', 'open', '--group', 'billing']
-  const before = await run(args)
-  expect(before).toMatchObject({ status: 0, stderr: expect.stringContaining('the oldest for') })
   expect(await run([...args, '--since', '1h'])).toMatchObject({ status: 0 })
   expect(await calls.call('findings.sampled', { connection, isPassive: true })).toEqual({ groups: 0, durationMs: 0 })
-  await calls.call('findings.sampled', { connection })
-  expect((await run(args)).stderr).toContain('the oldest for')
-  const readSampledMs = async () => (await calls.call('findings.sampled', { connection })).durationMs
-  await expect.poll(readSampledMs, { timeout: 3 * samplerWarmUpMs }).toBeGreaterThan(samplerWarmUpMs)
-  const after = await run(args)
-  expect(after.stderr).toContain('the oldest for')
+  await expect.poll(async () => (await run(args)).stderr, slowPolling).toContain('the oldest for')
+  const { stderr } = await run(args)
   const diagnosis = await calls.call('findings.group', { connection, group: 'billing' })
-  expect(after.stdout).toBe(before.stdout)
-  expect(after.stderr).toContain(`billing: ${diagnosis?.verdict.main}`)
+  expect(stderr).toContain(`billing: ${diagnosis?.verdict.main}`)
 })

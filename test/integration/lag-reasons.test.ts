@@ -4,6 +4,10 @@ import { alterShareOffsets } from '../../broker-core/client/admin/share-offsets.
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
+import type { ClusterApi } from '../../src-main/cli/connection/command-workbench.ts'
+import { diagnoseGroups } from '../../src-main/cli/own/lag/group-diagnoses.ts'
+import type { GroupSource } from '../../src-main/cli/own/lag/group-source.ts'
+import { toLag } from '../../src-main/contract/lag.ts'
 import { text } from '../helpers/clients/broker-requests.ts'
 import { startConsuming } from '../helpers/clients/consuming-program.ts'
 import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
@@ -51,6 +55,30 @@ it('lag names an open transaction, and does not call its marker a waiting record
   await member.consumer.commitSync([{ topic, partition: 0, offset: 1 }])
   await expect.poll(reason, slowPolling).toMatch(/^payments: The group is keeping up\..* Its lag consists of transaction markers/)
   expect((await run('lag', `--group ${topic}`)).stdout).toMatch(/^GROUP +TOPIC +PARTITIONS +LAG\npayments +payments +1 +1\n$/)
+})
+
+it.each([
+  { topic: 'old', ageMs: 60_000, isWatching: false, isSampled: true },
+  { topic: 'recent', ageMs: -60_000, isWatching: false, isSampled: false },
+  { topic: 'watched', ageMs: -60_000, isWatching: true, isSampled: true },
+])('lag needs a sampler only for old records, or to watch: $topic', async ({ topic, ageMs, isWatching, isSampled }) => {
+  await run('topics', `--create --topic ${topic} --partitions 1`)
+  const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
+  onTestFinished(() => producer.close())
+  await producer.send({ topic, partition: 0, key: null, value: text('a'), timestamp: Date.now() - ageMs })
+  await commit(topic, 0)
+  const calls: unknown[] = []
+  const sampler = { call: async (...call: unknown[]) => (calls.push(call), null) } as unknown as ClusterApi
+  const diagnoses = await diagnoseGroups([{ group: topic, lag: toLag(1), asOfMs: 0 }], {
+    source: { client } as GroupSource,
+    runningApp: undefined,
+    openCluster: async () => sampler,
+    isWatching,
+    signal: new AbortController().signal,
+  })
+  expect(calls).toEqual(isSampled ? [['findings.group', { group: topic, waitsForPast: true }]] : [])
+  // A group that the sampler does not list is still explained.
+  expect(diagnoses.get(topic)?.verdict.main).toBe('The group has no members.')
 })
 
 it('lag shows a share group only if it is named, or with --share-groups', async () => {

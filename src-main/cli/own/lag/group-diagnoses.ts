@@ -62,6 +62,7 @@ export async function diagnoseGroups(
     .map(({ detail }) => ({ group: detail.summary.group, ...toShownState(detail) }))
   const cluster = sampled.length === 0 ? undefined : await sources.openCluster().catch(() => undefined)
   if (cluster !== undefined) await collect(sampled, it => cluster.call('findings.group', it), { waitsForCommit: !isWatching })
+  if (signal.aborted) return diagnoses
   for (const { detail } of activeFirst)
     if (!diagnoses.has(detail.summary.group)) diagnoses.set(detail.summary.group, diagnoseGroup({ detail }))
   return diagnoses

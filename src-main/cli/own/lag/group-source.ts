@@ -96,7 +96,7 @@ export const isGroupDenial = (error: unknown): boolean =>
   isDenial(error) || (error instanceof FailureError && error.failure.kafkaError?.endsWith('_AUTHORIZATION_FAILED') === true)
 
 /** An app that has sampled for less than this knows no more than the command can find out. */
-export const samplerWarmUpMs = 10_000
+const samplerWarmUpMs = 10_000
 
 /** Returns the observer if it knows more than the command can find out. On a remote cluster, that takes some sampling. */
 export async function findWatchingApp(observer: AppConnection | undefined, signal: AbortSignal): Promise<AppCalls | undefined> {
