@@ -6,6 +6,7 @@ import { type Draft, plainVerdict, toFindings, toVerdict } from '../finding.ts'
 import { isOpen } from '../lifetime.ts'
 import { joinSentences } from '../wording.ts'
 import { examineGroup } from './diagnose-group.ts'
+import { ratesKnownAfterMs } from './group-context.ts'
 import type { GroupInput } from './group-input.ts'
 import type { LagTotal } from './trend/lag-points.ts'
 
@@ -18,7 +19,8 @@ export function examineHistory(
   const certain = examineGroup(input)
   const { estimate } = input.progress
   if (estimate === undefined || pastTotals === undefined) return certain
-  const whole = examineGroup({ ...input, progress: estimate, totals: joinTotals(pastTotals, input.totals ?? [], estimate) })
+  const totals = joinTotals(pastTotals, input.totals ?? [], estimate)
+  const whole = examineGroup({ ...input, detail: omitEarlyRates(input.detail, input.progress), progress: estimate, totals })
 
   const findEarlier = (draft: Draft) =>
     whole.drafts.find(it => it.id === draft.id && (it.sinceMs ?? Infinity) < (draft.sinceMs ?? Infinity))
@@ -45,6 +47,12 @@ export function examineHistory(
   const unconfirmed = { id, sentence, evidence: rest, sinceMs, about, ...(isSinceBound && { isSinceBound }) }
   const verdict = findings.length > 0 ? diagnosis.verdict : plainVerdict('warn', `Unconfirmed: ${sentence}`, rest)
   return { diagnosis: { ...diagnosis, members, standing, verdict, unconfirmed }, drafts }
+}
+
+/** The rates of the first few samples depend on single batches, so those of the past are better. */
+function omitEarlyRates(detail: GroupInput['detail'], { watchedSinceMs }: GroupProgress): GroupInput['detail'] {
+  const isEarly = detail.asOfMs - watchedSinceMs < ratesKnownAfterMs
+  return isEarly ? { ...detail, summary: { ...detail.summary, lagGrowthPerSecond: null } } : detail
 }
 
 /** A reset since the past was read makes it irrelevant to the trend. */

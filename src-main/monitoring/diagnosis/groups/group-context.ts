@@ -46,7 +46,7 @@ export interface MemberContext extends Committer {
 }
 
 /** Until a group has been sampled for this long, its rates come from the client activity. */
-const ratesKnownAfterMs = 5_000
+export const ratesKnownAfterMs = 5_000
 
 /** Returns a lookup for the partitions in which an open transaction blocks consumers. It is built only once for each list. */
 const indexOpenTransactions = oncePer((blockedPartitions: readonly HeldPartition[]) => indexByPartition(blockedPartitions))

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest'
+import { examineHistory } from '../../../../src-main/monitoring/diagnosis/groups/examine-history.ts'
+import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import { GroupProgress } from '../../../../src-main/sampling/progress/progress.ts'
+import { reading } from './group-samples.ts'
+
+it('takes the produce rate from the past while the samples span only one batch', () => {
+  const readAt = (second: number) =>
+    reading(second, [[4 * second, 10 * second, 'a']], { committedPerSecond: 4, lagGrowthPerSecond: 13 })
+  const [estimate, progress] = [new GroupProgress(), new GroupProgress()]
+  for (let second = 0; second <= 60; second++) estimate.add(toOffsetSample(readAt(second)))
+  for (const second of [59, 60]) progress.add(toOffsetSample(readAt(second)))
+  progress.beginWith(estimate)
+  expect(examineHistory({ detail: readAt(60), progress }, []).diagnosis.writtenPerSecond).toBe(10)
+})
