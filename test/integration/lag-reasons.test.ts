@@ -61,25 +61,30 @@ it.each([
   { topic: 'old', ageMs: 60_000, isWatching: false, isSampled: true },
   { topic: 'recent', ageMs: -60_000, isWatching: false, isSampled: false },
   { topic: 'watched', ageMs: -60_000, isWatching: true, isSampled: true },
-])('lag needs a sampler only for old records, or to watch: $topic', async ({ topic, ageMs, isWatching, isSampled }) => {
-  await run('topics', `--create --topic ${topic} --partitions 1`)
-  const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
-  onTestFinished(() => producer.close())
-  await producer.send({ topic, partition: 0, key: null, value: text('a'), timestamp: Date.now() - ageMs })
-  await commit(topic, 0)
-  const calls: unknown[] = []
-  const sampler = { call: async (...call: unknown[]) => (calls.push(call), null) } as unknown as ClusterApi
-  const diagnoses = await diagnoseGroups([{ group: topic, lag: toLag(1), asOfMs: 0 }], {
-    source: { client } as GroupSource,
-    runningApp: undefined,
-    openCluster: async () => sampler,
-    isWatching,
-    signal: new AbortController().signal,
-  })
-  expect(calls).toEqual(isSampled ? [['findings.group', { group: topic, waitsForPast: true }]] : [])
-  // A group that the sampler does not list is still explained.
-  expect(diagnoses.get(topic)?.verdict.main).toBe('The group has no members.')
-})
+  { topic: 'abandoned', ageMs: 60_000, isWatching: false, isSampled: false, groupCount: 100 },
+])(
+  'lag needs a sampler only for old records, or to watch: $topic',
+  async ({ topic, ageMs, isWatching, isSampled, groupCount = 1 }) => {
+    await run('topics', `--create --topic ${topic} --partitions 1`)
+    const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
+    onTestFinished(() => producer.close())
+    await producer.send({ topic, partition: 0, key: null, value: text('a'), timestamp: Date.now() - ageMs })
+    await commit(topic, 0)
+    const calls: unknown[] = []
+    const sampler = { call: async (...call: unknown[]) => (calls.push(call), null) } as unknown as ClusterApi
+    const groups = Array.from({ length: groupCount }, () => ({ group: topic, lag: toLag(1), asOfMs: 0 }))
+    const diagnoses = await diagnoseGroups(groups, {
+      source: { client } as GroupSource,
+      runningApp: undefined,
+      openCluster: async () => sampler,
+      isWatching,
+      signal: new AbortController().signal,
+    })
+    expect(calls).toEqual(isSampled ? [['findings.group', { group: topic, waitsForPast: true }]] : [])
+    // A group that the sampler does not list is still explained.
+    expect(diagnoses.get(topic)?.verdict.main).toBe('The group has no members.')
+  },
+)
 
 it('lag shows a share group only if it is named, or with --share-groups', async () => {
   const topic = 'jobs'

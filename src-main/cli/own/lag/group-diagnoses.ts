@@ -14,6 +14,7 @@ import type { AppCalls } from '../../connection/running-cluster.ts'
 import { lookUpOffsets } from '../../kafka/groups/read-groups.ts'
 import { isAwaitingCommit, isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
 import { fetchDetailFromApp, type GroupSource } from './group-source.ts'
+import { explainedGroupsMax } from './lag-reasons.ts'
 
 const concurrentDetailsMax = 8
 
@@ -55,7 +56,11 @@ export async function diagnoseGroups(
     const diagnosis = diagnoses.get(group)
     return diagnosis === undefined || (!isWatching && isAwaitingCommit(diagnosis))
   })
-  const results = await mapConcurrently(remaining, concurrentDetailsMax, it => readGroup(it.group, sources).catch(() => []))
+  // A large cluster may have thousands of abandoned groups, and sampling it for their sake would double the command's time.
+  const samplesEmptyGroups = groups.length < explainedGroupsMax
+  const results = await mapConcurrently(remaining, concurrentDetailsMax, it =>
+    readGroup(it.group, sources, samplesEmptyGroups).catch(() => []),
+  )
   const activeFirst = results.flat().sort((one, other) => other.detail.members.length - one.detail.members.length)
   const sampled = activeFirst
     .filter(it => it.needsSampler)
@@ -69,10 +74,15 @@ export async function diagnoseGroups(
 }
 
 /** Starting a sampler or waiting for a commit takes longer than the rest of the command, so records that have just arrived get neither. */
-async function readGroup(group: string, { source: { client, app }, isWatching, signal }: DiagnosisSources) {
+async function readGroup(
+  group: string,
+  { source: { client, app }, isWatching, signal }: DiagnosisSources,
+  samplesEmptyGroups: boolean,
+) {
   if (app !== undefined) return [{ detail: await fetchDetailFromApp(app, group, signal), needsSampler: false }]
   const detail = await fetchGroupDetail(group, { client, lagTracker: undefined, nowMs: Date.now, signal })
-  return [{ detail, needsSampler: isWatching || (await mayHaveOldRecords(client, detail)) }]
+  const isEligible = samplesEmptyGroups || detail.members.length > 0
+  return [{ detail, needsSampler: isEligible && (isWatching || (await mayHaveOldRecords(client, detail))) }]
 }
 
 async function mayHaveOldRecords(client: KafkaClient, { partitions, asOfMs }: GroupDetail): Promise<boolean> {
