@@ -29,7 +29,7 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
 export const isExamined = ({ topicLags, findings }: GroupDiagnosis): boolean => topicLags !== undefined || findings.length > 0
 
 /** Whether the members' next commit would tell their consume rate, and with it the verdict. */
-export const isAwaitingCommit = ({ verdict, members, readPerSecond }: GroupDiagnosis): boolean =>
+const isAwaitingCommit = ({ verdict, members, readPerSecond }: GroupDiagnosis): boolean =>
   verdict.tone === 'info' && members.length > 0 && readPerSecond === null
 
 /**

@@ -12,7 +12,7 @@ import { fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
 import { lookUpOffsets } from '../../kafka/groups/read-groups.ts'
-import { isAwaitingCommit, isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
+import { isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
 import { fetchDetailFromApp, type GroupSource } from './group-source.ts'
 import { explainedGroupsMax } from './lag-reasons.ts'
 
@@ -51,11 +51,8 @@ export async function diagnoseGroups(
   }
   if (app !== undefined)
     await collect(groups, it => app.call('findings.group', { ...it, connection: app.connection }, { signal }))
-  // A proxy diagnoses no groups, and an app may have only just begun to sample.
-  const remaining = groups.filter(({ group }) => {
-    const diagnosis = diagnoses.get(group)
-    return diagnosis === undefined || (!isWatching && isAwaitingCommit(diagnosis))
-  })
+  // A proxy, for example, diagnoses no groups.
+  const remaining = groups.filter(it => !diagnoses.has(it.group))
   // A large cluster may have thousands of abandoned groups, and sampling it for their sake would double the command's time.
   const samplesEmptyGroups = groups.length < explainedGroupsMax
   const results = await mapConcurrently(remaining, concurrentDetailsMax, it =>
