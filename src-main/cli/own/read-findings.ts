@@ -44,7 +44,7 @@ const describeLimits = ({ groups, durationMs, incomplete }: SampledScope, unjudg
   ...(unjudged === undefined || unjudged.length === 0
     ? []
     : [
-        `It is not known whether ${formatList(unjudged)} ${unjudged.length === 1 ? 'is' : 'are'} stuck or falling behind. That shows after a few minutes of sampling, in the app or in a running MCP server.`,
+        `It is not known whether ${formatList(unjudged)} ${unjudged.length === 1 ? 'is' : 'are'} stuck or falling behind. For a group that commits offsets, that shows after a few minutes of sampling, in the app or in a running MCP server.`,
       ]),
   "The clients' requests were not seen. Only brokerbench proxy in front of this cluster can add their errors, retries, acks, polls and evictions.",
 ]

@@ -3,8 +3,8 @@ import { findFirstIndex } from '../../../broker-core/kafka/base/find-first-index
 import type { Stall } from '../../contract/views/groups.ts'
 import type { PastGroupEvent } from '../../contract/views/past-lag.ts'
 import type { SampledPartition } from '../../sampling/progress/partition-waits.ts'
-import type { OffsetSample } from '../../sampling/progress/progress.ts'
-import { defaultStallThresholdMs } from '../../sampling/progress/stall-rule.ts'
+import type { GroupProgress, OffsetSample } from '../../sampling/progress/progress.ts'
+import { defaultStallThresholdMs, isStall } from '../../sampling/progress/stall-rule.ts'
 import { isInRange } from '../../shared/past-lag.ts'
 import { findCommitted } from './commits/group-past.ts'
 import type { CheckedPeriod } from './compute-samples.ts'
@@ -71,7 +71,12 @@ export interface OpenStall extends Stall {
   readonly members: 'same' | 'evicted' | 'changed'
 }
 
-export function listOpenStalls(group: string, checked: CheckedPeriod, events: readonly PastGroupEvent[]): OpenStall[] {
+export function listOpenStalls(
+  group: string,
+  checked: CheckedPeriod,
+  events: readonly PastGroupEvent[],
+  replayed: GroupProgress,
+): OpenStall[] {
   const { period, partitions } = checked
   // A stall would otherwise be cut at the start of the period.
   const { stalls, possibleStalls } = findPastStalls(group, { ...checked, period: { ...period, fromMs: 0 } })
@@ -86,15 +91,19 @@ export function listOpenStalls(group: string, checked: CheckedPeriod, events: re
       return {
         ...stall,
         isStartBound: isAfterUnknown && steps[index]?.atMs === stall.fromMs,
-        members: classifyMembers(stall, later),
+        members: classifyMembers(stall, later, replayed.of(stall)?.waits.map(it => it.untilMs - it.fromMs) ?? []),
       }
     })
 }
 
-function classifyMembers({ fromMs, untilMs }: Stall, events: readonly PastGroupEvent[]): OpenStall['members'] {
+function classifyMembers(
+  { fromMs, untilMs }: Stall,
+  events: readonly PastGroupEvent[],
+  waitsMs: readonly number[],
+): OpenStall['members'] {
   const [first] = events
   if (first === undefined) return 'same'
   const stays = events.filter((it, index) => it.kind === 'left' && events[index - 1]?.kind === 'joined').length
-  const hasHung = first.kind === 'left' && first.atMs - fromMs >= defaultStallThresholdMs
+  const hasHung = first.kind === 'left' && isStall(first.atMs - fromMs, waitsMs)
   return hasHung || (stays > 1 && untilMs - fromMs >= defaultStallThresholdMs) ? 'evicted' : 'changed'
 }

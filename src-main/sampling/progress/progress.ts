@@ -5,7 +5,7 @@ import type { PartitionOffset } from '../../../broker-core/client/admin/admin-ty
 import { comparePartitions, partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
 import { OffsetRates, type SummedSample } from './offset-rates.ts'
-import { recentWaitsMax } from './stall-rule.ts'
+import { defaultStallThresholdMs, recentWaitsMax } from './stall-rule.ts'
 import {
   applySampleInPlace,
   findStall,
@@ -69,6 +69,8 @@ export class GroupProgress {
   /** The interval between the last two samples. */
   #lastIntervalMs = Number.POSITIVE_INFINITY
   #committedSum: number | undefined
+  /** Since when the group has been sampled with members. */
+  #membersSinceMs = 0
   /** Further times before which nothing is known. */
   #boundsMs: readonly number[] | undefined
   /** The same history, but beginning with the group's past commits. Record timestamps stand in for the end offsets of that time. */
@@ -108,7 +110,9 @@ export class GroupProgress {
     const { atMs } = sample
     this.startedMs ??= atMs
     const interval: SampleInterval = { atMs, previousMs: this.#lastSample?.atMs ?? atMs, wasQueued: sample.wasQueued === true }
+    const wasEmpty = this.state === 'Empty'
     const breaks = this.#updateGroupState(sample)
+    if (wasEmpty || this.watchedSinceMs === atMs) this.#membersSinceMs = atMs
 
     const isSorted = partitionIds !== undefined
     const sortedPartitions = isSorted ? partitions : partitions.toSorted(comparePartitions)
@@ -121,6 +125,7 @@ export class GroupProgress {
     const { committed, end } = summary.totals
     if (committed !== this.#committedSum || committed === end) this.uncommittedSinceMs = atMs
     this.#committedSum = committed
+    if (sample.state === 'Empty' && !wasEmpty) this.#keepHang(atMs)
     // The group may recover while nobody is diagnosing it.
     const hasLagHalved = summary.isComparable && end - committed <= (this.openBacklog?.lag ?? 0) / 2
     if (hasLagHalved || sample.isReset === true) this.openBacklog = undefined
@@ -128,6 +133,14 @@ export class GroupProgress {
     if (this.estimate !== undefined && this.#isOutdated(this.estimate, atMs)) this.estimate = undefined
     this.estimate?.add(offsetSample)
     return summary.endedStalls
+  }
+
+  /** If the last member leaves after a long time without commits, it has hung, even if nobody was diagnosing the group. */
+  #keepHang(leftMs: number): void {
+    const sinceMs = Math.max(this.uncommittedSinceMs, this.#membersSinceMs)
+    if (leftMs - sinceMs < defaultStallThresholdMs) return
+    const stalls = this.listStalls().filter(it => leftMs - it.fromMs >= defaultStallThresholdMs)
+    this.reopenStalls(stalls.map(it => ({ ...it, fromMs: Math.max(it.fromMs, this.#membersSinceMs) })))
   }
 
   /** An estimate is kept for as long as it knows of trouble that began before the samples. */
@@ -162,9 +175,19 @@ export class GroupProgress {
     })
   }
 
-  /** Opens a stall that was overdue before the members left. */
-  reopenStall({ topic, partition, offset }: PartitionOffset, sinceMs: number): void {
-    this.openStalls = new Map(this.openStalls).set(partitionName(topic, partition), { offset, sinceMs, wasOverdue: true })
+  /** Opens stalls that were overdue before the members left. One that is already open keeps an earlier start. */
+  reopenStalls(stalls: readonly PartitionStall[]): void {
+    const openStalls = new Map(this.openStalls)
+    for (const { topic, partition, offset, fromMs } of stalls) {
+      const name = partitionName(topic, partition)
+      const open = openStalls.get(name)
+      openStalls.set(name, {
+        offset,
+        sinceMs: open?.offset === offset ? Math.min(open.sinceMs, fromMs) : fromMs,
+        wasOverdue: true,
+      })
+    }
+    this.openStalls = openStalls
   }
 
   noteBound(atMs: number): void {

@@ -35,6 +35,8 @@ export interface WorkbenchInProcess {
   readonly connection: string
   readonly folder: string
   call<N extends CallName>(name: N, input: InputOf<N>): Promise<OutputOf<N>>
+  /** Calls as an MCP server does, which may use calls that the UI lacks. */
+  readonly callAsMcp: WorkbenchInProcess['call']
   stream<N extends StreamName>(name: N, input: InputOf<N>, signal: AbortSignal): AsyncIterable<ItemOf<N>>
   isPolling(): Promise<boolean>
   close(): Promise<void>
@@ -196,5 +198,6 @@ function workbenchIn(
 
 function inProcess(api: ControlApi, connection: string, folder: string, close: () => Promise<void>): WorkbenchInProcess {
   const isPolling = async () => (await api.workbench)?.monitors.find(connection) !== undefined
-  return { ...bridgeTo(api.dispatcher('ui'), 'test'), connection, folder, isPolling, close }
+  const callAsMcp = bridgeTo(api.dispatcher('mcp'), 'test').call
+  return { ...bridgeTo(api.dispatcher('ui'), 'test'), callAsMcp, connection, folder, isPolling, close }
 }

@@ -9,15 +9,10 @@ import { type LagStore, openLagStore } from '../../../src-main/sampling/lag-hist
 export type PartitionLags = readonly (number | null)[]
 
 /** A tracker with one sample, in topics of ten partitions. A new `offset` keeps the group from stalling. */
-export function fakeTracker(
-  atMs: number,
-  lags: PartitionLags,
-  more: { gapSinceMs?: number; offset?: number } = {},
-): GroupLagTracker {
-  const { offset = atMs, ...gap } = more
+export function fakeTracker(atMs: number, lags: PartitionLags, gap: { gapSinceMs?: number } = {}): GroupLagTracker {
   const lag = sumLags(lags.map(toLag))
   const latest = { atMs, lag, lags, lagMs: 1_500, committedPerSecond: 12.25, appendedPerSecond: null, ...gap }
-  const partitions = lags.map((it, index) => ({ ...nameOfPartition(index), lag: it, offset, isBehind: (it ?? 0) > 0 }))
+  const partitions = lags.map((it, index) => ({ ...nameOfPartition(index), lag: it, offset: atMs, isBehind: (it ?? 0) > 0 }))
   const rows = { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })), list: () => partitions }
   const now = { asOfMs: atMs, stepMs: 1_000, lag, lags: rows, isStale: false }
   const history = { samples: [latest] }

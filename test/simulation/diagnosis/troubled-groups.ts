@@ -187,6 +187,21 @@ export const troubled: readonly Situation[] = [
     },
   },
   {
+    name: 'a member hangs and is evicted, until its application exits',
+    async play(stage) {
+      await stage.write([5, 5])
+      await stage.commit([0, 0])
+      const only = stage.start('a')
+      only.blocksAt = { partition: 0, offset: 0 }
+      const { sinceMs } = await stage.alarm('risk member-stuck', /^workers is stuck on 2 partitions/, 160)
+      await stage.pass(330)
+      await stage.says(/^workers is stuck on 2 partitions\. .*The group has no members at the moment/)
+      expect(stage.diagnosis?.findings[0]?.sinceMs).toBeCloseTo(sinceMs ?? 0, -4)
+      only.process.die('killed')
+      await stage.calm(10)
+    },
+  },
+  {
     name: 'a busy member holds up a rebalance',
     async play(stage) {
       const only = await alone(stage)

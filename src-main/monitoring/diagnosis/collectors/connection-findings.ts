@@ -17,7 +17,7 @@ import { EvaluationCache } from './evaluation-cache.ts'
 import { RecordInspector } from './record-inspector.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'
 import { ClusterStateCollector, type DiagnosisSources } from './cluster-state-collector.ts'
-import { GroupPasts, hasOldRecords } from './group-pasts.ts'
+import { GroupPasts, hasNeverCommitted, hasOldRecords } from './group-pasts.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { knownLagMs } from '../../../contract/lag.ts'
 import { pastGroupsMax } from '../../../contract/limits.ts'
@@ -162,7 +162,9 @@ export class ConnectionFindings {
     await waitForFreshSample(monitor, sampleTimeoutMs)
     const candidates = monitor.sampler.now.value.groups
       .filter(it => (onlyGroup ?? it.group) === it.group)
-      .filter(it => hasUnreadOffsets(it.lag.now) || hasOldRecords(it.lag.now, { undated: true }))
+      .filter(
+        it => hasUnreadOffsets(it.lag.now) || hasNeverCommitted(it, it.lag.now) || hasOldRecords(it.lag.now, { undated: true }),
+      )
       .sort((one, other) => rankUrgency(one) - rankUrgency(other))
       .map(it => it.group)
     if (candidates.length === 0) return { unconfirmed: [], unjudged: [] }

@@ -13,7 +13,7 @@ import type { ShareGroupActivity } from '../groups/group-input.ts'
 import { listTrendTotals } from '../groups/trend/lag-trend.ts'
 import { isRebalancing } from '../../../sampling/progress/progress.ts'
 import type { FollowedGroups } from './followed-groups.ts'
-import { type GroupPasts, hasOldRecords, settlingMs } from './group-pasts.ts'
+import { type GroupPasts, hasNeverCommitted, hasOldRecords, settlingMs } from './group-pasts.ts'
 import { mayBeStalled } from './possible-stall.ts'
 import { buildSampledDetail } from './sampled-detail.ts'
 
@@ -122,7 +122,8 @@ export class GroupExaminer {
     const isSettled = pastTotals !== undefined || sample.asOfMs - progress.watchedSinceMs >= settlingMs
     const mayBeSlow =
       !isSettled && state !== 'Empty' && diagnosis.verdict.tone !== 'good' && hasOldRecords(lagTracker.now, { undated: true })
-    const isUnjudged = mayBeSlow || mayBeStalled(group, lagTracker.now, knownProgress)
+    const isUnmeasured = hasNeverCommitted(group, lagTracker.now) && input.detail.partitions.some(it => it.endOffset !== 0)
+    const isUnjudged = mayBeSlow || isUnmeasured || mayBeStalled(group, lagTracker.now, knownProgress)
     return isUnjudged ? { ...examination, diagnosis: { ...diagnosis, isUnjudged } } : examination
   }
 }
@@ -152,6 +153,7 @@ const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = 
     asOfMs,
     verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
     findings: [],
+    isUnjudged: true,
     members: [],
     lag,
     trend: 'unknown',

@@ -5,6 +5,7 @@ import { liveHistoryMs } from '../../../contract/limits.ts'
 import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { fallingBehindLagMs, type GroupLag } from '../../../sampling/groups/group-lag.ts'
+import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { GroupProgress } from '../../../sampling/progress/progress.ts'
 import { knownIntervalCommitsMin } from '../../../sampling/progress/stall-rule.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
@@ -32,6 +33,10 @@ interface PastRead {
 export const hasOldRecords = ({ lags }: GroupLag, { undated }: { readonly undated: boolean }): boolean =>
   lags.list().some(it => it.isBehind && ((knownLagMs(it) ?? 0) >= fallingBehindLagMs || (undated && it.lagMs === null)))
 
+/** Without committed offsets, nothing tells how far a group's consumers have got. */
+export const hasNeverCommitted = ({ state, protocolType }: SampledGroup, { asOfMs, lags }: GroupLag): boolean =>
+  state === 'Stable' && protocolType === 'consumer' && asOfMs !== null && lags.partitions.length === 0
+
 export class GroupPasts {
   readonly #monitor: ConnectionMonitor
   readonly #reads = new WeakMap<GroupProgress, PastRead>()
@@ -50,12 +55,13 @@ export class GroupPasts {
     return (knownLagMs(now) ?? Infinity) > watchedMs || (commits < knownIntervalCommitsMin && watchedMs < liveHistoryMs)
   }
 
-  /** Skips the groups that were abandoned long ago, of which a cluster may have many. */
+  /** Skips the groups that were abandoned long ago, of which a cluster may have many, unless their page is open. */
   readInBackground(groups: readonly ListedSampledGroup[]): void {
     for (const group of groups) {
       if (this.#runningCount >= backgroundReadsMax) return
       const isAbandoned = group.state === 'Empty' && (knownLagMs(group.lag.now) ?? 0) > liveHistoryMs
-      if (!isAbandoned && this.isNeeded(group, { undated: false })) void this.read(group)
+      const isWanted = !isAbandoned || this.#monitor.sampler.onScreen.groups.isOpen(group.group)
+      if (isWanted && this.isNeeded(group, { undated: false })) void this.read(group)
     }
   }
 
@@ -109,9 +115,10 @@ export class GroupPasts {
       await yieldIfBusy()
     }
     if (progress.watchedSinceMs !== watchedSinceMs || estimate.lastMs === undefined) return undefined
-    const stalls = listOpenStalls(group, checked, past.events)
-    for (const stall of stalls) applyStall(estimate, stall)
-    for (const stall of stalls) if (stall.isProbable !== true) applyStall(progress, stall)
+    const stalls = listOpenStalls(group, checked, past.events, estimate)
+    const certainStalls = stalls.filter(it => it.isProbable !== true)
+    applyStalls(estimate, stalls)
+    applyStalls(progress, certainStalls)
     monitor.sampler.group(group)?.beginWith(estimate)
 
     const { samples, omissions } = computeSamples(checked)
@@ -132,8 +139,10 @@ export class GroupPasts {
   }
 }
 
-function applyStall(progress: GroupProgress, stall: OpenStall): void {
-  if (stall.members === 'same') progress.dateWait(stall, stall.fromMs)
-  if (stall.members === 'evicted') progress.reopenStall(stall, stall.fromMs)
-  if (stall.isStartBound) progress.noteBound(stall.fromMs)
+function applyStalls(progress: GroupProgress, stalls: readonly OpenStall[]): void {
+  progress.reopenStalls(stalls.filter(it => it.members === 'evicted'))
+  for (const stall of stalls) {
+    if (stall.members === 'same') progress.dateWait(stall, stall.fromMs)
+    if (stall.isStartBound) progress.noteBound(stall.fromMs)
+  }
 }

@@ -45,7 +45,9 @@ export function examineHistory(
   const rest = joinSentences(evidence, caveat)
   const { members, standing } = certain.diagnosis
   const unconfirmed = { id, sentence, evidence: rest, sinceMs, about, ...(isSinceBound && { isSinceBound }) }
-  const verdict = findings.length > 0 ? diagnosis.verdict : plainVerdict('warn', `Unconfirmed: ${sentence}`, rest)
+  // A hint such as "no consumers" must not hide that they had hung before sampling began.
+  const isHeadline = findings.every(it => it.level === 'hint' && anticipated.level !== 'hint')
+  const verdict = isHeadline ? plainVerdict('warn', `Unconfirmed: ${sentence}`, rest) : diagnosis.verdict
   return { diagnosis: { ...diagnosis, members, standing, verdict, unconfirmed }, drafts }
 }
 

@@ -5,7 +5,7 @@
 // The local cluster's brokers see such a consumer directly. On a remote cluster, it only shows in the committed offsets that we poll.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from '../../../sampling/progress/progress.ts'
-import { findLongestStallMs, type PartitionState } from './partition-state.ts'
+import type { PartitionState } from './partition-state.ts'
 import type { GroupDiagnosisContext, ContextWithTrend } from './group-context.ts'
 import { overdueAfterMs, overdueForIntervalMs, minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { describeGroupSuspects } from '../suspects/select-suspects.ts'
@@ -82,11 +82,16 @@ function describeStopped(context: ContextWithTrend): Draft {
   const consumerText = hasStandaloneConsumer ? 'has stopped committing' : 'has no consumers'
   const suspects = isShareGroup(context.detail.summary) ? [] : [describeGroupSuspects(context.cumulativeActivity, name)]
   const areRecordsArriving = trend === 'growing' || produceRate !== 0
+  // A crashed consumer stays a member until its session expires, so records may have been waiting since before the group became empty.
+  const sinceMs = context.partitions.reduce(
+    (earliest, it) => Math.min(earliest, context.nowMs - it.stalledMs, it.progress?.unmovedSinceMs ?? Infinity),
+    context.nowMs,
+  )
   return groupDraft(context, {
     id: 'group-stopped',
     sentence: `${name} ${consumerText}, but records ${areRecordsArriving ? 'keep arriving' : 'have arrived recently'}.`,
     evidence: describeBacklog(context),
-    ...dateFrom(context, context.nowMs - findLongestStallMs(context.partitions)),
+    ...dateFrom(context, sinceMs),
     cure: hasStandaloneConsumer
       ? 'Its consumer is still connected. Check whether the job is blocked, or its checkpoints are failing.'
       : ['Start its consumers, or delete the group if it is no longer needed.', ...suspects].join('\n'),

@@ -5,6 +5,7 @@ import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { identifyLibrary } from '../libraries.ts'
+import { findLastMember } from './activity-index.ts'
 import { findHighestLag, findLastCommitMs, sortByHighestLag, type PartitionState } from './partition-state.ts'
 import {
   commitMarginMs,
@@ -49,9 +50,10 @@ export function trackStalls(context: GroupDiagnosisContext, presentMembers: read
   // If members are replaced before their commit is overdue, their times add up.
   const stays = listStaysWithoutCommitMs(context)
   const isLooping = stays.length > 1 && stays.reduce((sum, ms) => sum + ms) >= defaultStallThresholdMs
+  const mayBeRunning = progress.openStalls.size > 0 && mayStillRun(context)
   const findStalledSinceMs = (partition: PartitionState): number | undefined => {
     const isCaughtUp = partition.waitingRecords === 0 && partition.lag !== null
-    if (isCaughtUp || isHeldByTransaction(partition) || isAbandoned(context, partition)) return undefined
+    if (isCaughtUp || isHeldByTransaction(partition) || isAbandoned(context, partition, mayBeRunning)) return undefined
     const open = progress.openStalls.get(partition.name)
     // A stall that was only inferred from the group's loop ends with a commit in any partition.
     if (open?.offset === partition.nextOffset && (open.wasOverdue || progress.uncommittedSinceMs <= open.sinceMs))
@@ -76,16 +78,23 @@ export function trackStalls(context: GroupDiagnosisContext, presentMembers: read
 
 /**
  * Whether the application has departed from a partition. An evicted consumer rejoins only after its batch, and on a remote cluster it
- * cannot be seen until then. Observed evictions have a finding of their own.
+ * cannot be seen until then. One that has hung for longer than a crashed member's session lasts has not departed, unless the brokers
+ * have seen it disconnect.
  */
-function isAbandoned(
-  { clientActivity, detail, members, nowMs, progress }: GroupDiagnosisContext,
-  partition: PartitionState,
-): boolean {
+function isAbandoned(context: GroupDiagnosisContext, partition: PartitionState, mayBeRunning: boolean): boolean {
+  const { clientActivity, detail, members, nowMs, progress } = context
   const { state } = detail.summary
   if (partition.memberId !== null || isRebalancing(state) || state !== progress.state) return false
   if (members.length > 0) return partition.stalledMs >= minStallThresholdMs
+  const hungMs = progress.inStateSinceMs - (progress.openStalls.get(partition.name)?.sinceMs ?? Infinity)
+  if (mayBeRunning && hungMs >= defaultStallThresholdMs) return false
   return nowMs - progress.inStateSinceMs >= (clientActivity === undefined ? defaultMaxPollIntervalMs : minStallThresholdMs)
+}
+
+/** Whether the application of the group's last member may still be running. */
+function mayStillRun({ cumulativeActivity: activity, name }: GroupDiagnosisContext): boolean {
+  const last = activity && findLastMember(activity, name)
+  return activity?.clients.some(it => it.key === last?.client && it.connections > 0) ?? true
 }
 
 /** The times from a join to the next departure, since the group last committed. */
@@ -180,10 +189,10 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
   const fromMembers = culprit ? ` from ${formatList(members.map(it => it.name))}` : ''
   const isEvictionLikely = suggestsEvictions(context)
   const progress = culprit && commitsInPlace(context, culprit) ? 'No progress' : 'No commits'
-  const suspects = describeGroupSuspects(context.clientActivity, context.name, {
-    partitions: stalled,
-    idleMs: minStallThresholdMs,
-  })
+  const suspects =
+    context.members.length === 0
+      ? describeGroupSuspects(context.cumulativeActivity, context.name)
+      : describeGroupSuspects(context.clientActivity, context.name, { partitions: stalled, idleMs: minStallThresholdMs })
   return [
     groupDraft(context, {
       id: 'member-stuck',
