@@ -25,10 +25,12 @@ interface Truth {
   readonly partition?: number
 }
 
-function findTruth({ kind, startsAt, partition }: Incident): Truth {
+function findTruth({ kind, startsAt, partition }: Incident, asksAt: number): Truth {
   if (kind === 'poison') return { state: 'stuck', since: startsAt, partition }
   if (kind === 'reset') return { state: 'stuck', since: startsAt + resetAfter, partition }
-  if (kind === 'evicted') return { state: 'stuck', since: startsAt }
+  // A crashed consumer counts as stuck for as long as an evicted one may take to return.
+  const mayReturn = kind === 'crash' && asksAt < startsAt + expiredAfter + evictedAfter
+  if (kind === 'evicted' || mayReturn) return { state: 'stuck', since: startsAt }
   if (kind === 'outage' || kind === 'crash') return { state: 'stopped', since: startsAt }
   if (kind === 'hot-key') return { state: 'behind', since: startsAt, partition }
   return kind === 'slow' ? { state: 'behind', since: startsAt } : { state: 'fine' }
@@ -38,11 +40,8 @@ function drawCase(seed: number) {
   const random = seededRandom(seed)
   const kind = incidentKinds[seed % incidentKinds.length]!
   const incident: Incident = { kind, startsAt: 40 + random.integer(40), partition: random.integer(3) }
-  // A crashed consumer counts as stuck for as long as an evicted one may take to return.
-  const delay =
-    { evicted: evictedAfter - 60, crash: expiredAfter + evictedAfter - 50, reset: resetAfter, 'rare-commits': 180 }[
-      kind as string
-    ] ?? 0
+  const crashDelay = seed % 2 === 0 ? expiredAfter : expiredAfter + evictedAfter
+  const delay = { evicted: evictedAfter - 60, crash: crashDelay, reset: resetAfter, 'rare-commits': 180 }[kind as string] ?? 0
   const duration = kind === 'evicted' || kind === 'rare-commits' ? 600 : 180
   const asksAt = incident.startsAt + delay + 60 + random.integer(duration)
   // Before its second commit, nothing tells a group that commits rarely from a stuck one.
@@ -64,9 +63,9 @@ function expectTruth(account: Account, truth: Truth, { toSecond }: IncidentStage
 
 const cases = Array.from({ length: seedCount }, (_, index) => drawCase(firstSeed + index))
 
-it.each(cases)('seed $seed: $kind', ({ seed, incident, asksAt, earlyConnectsAt }) =>
+it.each(cases)('seed $seed: $kind', ({ incident, asksAt, earlyConnectsAt }) =>
   simulateIncident(incident, async stage => {
-    const truth = findTruth(incident)
+    const truth = findTruth(incident, asksAt)
     await stage.sleepUntil(earlyConnectsAt)
     await stage.connect(async early => {
       const watcher = toClusterApi(early)

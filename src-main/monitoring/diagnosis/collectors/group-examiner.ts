@@ -153,7 +153,6 @@ const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = 
     asOfMs,
     verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
     findings: [],
-    isUnjudged: true,
     members: [],
     lag,
     trend: 'unknown',
