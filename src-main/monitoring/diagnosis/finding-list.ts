@@ -121,13 +121,17 @@ export function selectForGroup(group: string, diagnosis: GroupDiagnosis, { open,
   // The page must still say that the group cannot be examined, if its worst finding is from the last examination.
   const isUnknown = diagnosis.topicLags === undefined && worst?.about.kind === 'group'
   const { unconfirmed } = diagnosis
+  const isUnconfirmedHeadline = unconfirmed !== undefined && diagnosis.verdict.finding === null && worst?.level === 'hint'
   const addUnconfirmed = (verdict: Verdict): Verdict =>
     unconfirmed
       ? { ...verdict, rest: joinSentences(verdict.rest, `Unconfirmed: ${unconfirmed.sentence}`, unconfirmed.evidence) }
       : verdict
   return {
     ...diagnosis,
-    ...(worst && { findings, verdict: isUnknown ? diagnosis.verdict : addUnconfirmed(toVerdict(worst)) }),
+    ...(worst && {
+      findings,
+      verdict: isUnknown || isUnconfirmedHeadline ? diagnosis.verdict : addUnconfirmed(toVerdict(worst)),
+    }),
     ...toEarlierField(earlier.filter(namesGroup)),
   }
 }

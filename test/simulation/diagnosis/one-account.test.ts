@@ -85,7 +85,8 @@ it.each(cases)('seed $seed: $kind', ({ incident, asksAt, earlyConnectsAt }) =>
           if (truth.state !== 'fine') expect.soft(late.certainty, `${name}, late`).toBe('unconfirmed')
           const rank = (account: Account) => certainties.indexOf(account.certainty)
           expect.soft(rank(watched), `${name}: watching knows as much`).toBeGreaterThanOrEqual(rank(late))
-          if (late.since?.isBound === false) expect.soft(watched.since?.isBound, `${name}: watching knows the start`).toBe(false)
+          if (late.since !== undefined && watched.since?.isBound !== false)
+            expect.soft(watched.since?.ms, `${name}: watching dates it as early`).toBeLessThanOrEqual(late.since.ms)
         })
     })
   }),
