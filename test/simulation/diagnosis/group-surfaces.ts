@@ -1,7 +1,4 @@
 // What each surface of the product says about a group, in one form.
-import { syncBuiltinESMExports } from 'node:module'
-import timers from 'node:timers/promises'
-import { vi } from 'vitest'
 import type { ClusterApi } from '../../../src-main/cli/connection/command-workbench.ts'
 import { groupLag } from '../../../src-main/cli/mcp/mcp-groups.ts'
 import { readFindings } from '../../../src-main/cli/own/read-findings.ts'
@@ -49,7 +46,7 @@ export const surfaces = {
     return fromText(limits.some(it => it.includes(group)) ? 'unjudged' : 'certain', '')
   },
   async mcp(cluster, stage) {
-    const { about = {} } = await runInVirtualTime(stage, () => groupLag.run({ group }, cluster))
+    const { about = {} } = await groupLag.run({ group }, waitBeforeDiagnosis(cluster, stage))
     const reason = String(about['reason'])
     if (String(about['notChecked']).includes('not known yet')) return { ...fromText('unjudged', reason), state: 'fine' }
     return fromText(reason.startsWith('Unconfirmed') ? 'unconfirmed' : 'certain', reason)
@@ -70,17 +67,11 @@ export function toClusterApi({ callAsMcp, connection }: WorkbenchInProcess): Clu
   return { connection, call: callOnConnection, isSampledByApp: false } as unknown as ClusterApi
 }
 
-/** A command waits with Node's timers, during which virtual time would race ahead. */
-async function runInVirtualTime<T>({ env, sleep }: IncidentStage, run: () => Promise<T>): Promise<T> {
-  const spies = [
-    vi.spyOn(timers, 'setTimeout').mockImplementation((delayMs = 0) => sleep(delayMs)),
-    vi.spyOn(performance, 'now').mockImplementation(() => env.clock.monotonicMs()),
-  ]
-  syncBuiltinESMExports()
-  try {
-    return await run()
-  } finally {
-    for (const spy of spies) spy.mockRestore()
-    syncBuiltinESMExports()
+/** The tool retries with Node's timers, during which virtual time would race ahead. So its first diagnosis already spans a commit. */
+function waitBeforeDiagnosis(cluster: ClusterApi, { sleep }: IncidentStage): ClusterApi {
+  const call: ClusterApi['call'] = async (name, input) => {
+    if (name === 'findings.group') await cluster.call(name, input).then(() => sleep(7_000))
+    return await cluster.call(name, input)
   }
+  return { ...cluster, call }
 }

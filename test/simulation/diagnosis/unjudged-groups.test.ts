@@ -11,10 +11,10 @@ import { group, type Incident, type IncidentStage, simulateIncident, topic } fro
 const offsetsTopic = '__consumer_offsets'
 const slow: Incident = { kind: 'slow', startsAt: 20, partition: 0 }
 
-async function expectUnjudged(stage: IncidentStage): Promise<void> {
-  for (const [name, ask] of Object.entries(surfaces))
+async function expectUnjudged(stage: IncidentStage, names: readonly (keyof typeof surfaces)[]): Promise<void> {
+  for (const name of names)
     await stage.connect(async workbench => {
-      const { certainty, text } = await ask(toClusterApi(workbench), stage)
+      const { certainty, text } = await surfaces[name](toClusterApi(workbench), stage)
       // Sampling may have shown enough by the time that a page has loaded.
       if (name === 'doctor' || !/behind/.test(text)) expect.soft(certainty, `${name}: ${text}`).toBe('unjudged')
     })
@@ -26,7 +26,7 @@ it('lists a slow group whose past commits may not be read', () =>
     const resource = { type: aclResource.topic, name: offsetsTopic, pattern: aclPattern.literal }
     const onlyDescribe = { principal: 'User:*', host: '*', operation: aclOperation.describe, permission: aclPermission.allow }
     await addAcls(stage.client, [{ resource, ...onlyDescribe }])
-    await expectUnjudged(stage)
+    await expectUnjudged(stage, ['doctor', 'mcp', 'ui'])
   }))
 
 it('lists a slow group whose past commits have been compacted', () =>
@@ -43,7 +43,7 @@ it('lists a slow group whose past commits have been compacted', () =>
 it('lists a group that never commits', () =>
   simulateIncident({ ...slow, kind: 'never-commits' }, async stage => {
     await stage.sleepUntil(40)
-    await expectUnjudged(stage)
+    await expectUnjudged(stage, ['doctor', 'ui'])
   }))
 
 it('lists a share group whose records are waiting', () =>

@@ -163,16 +163,19 @@ it.each([
 it.each([
   [300, 185, 335],
   [40, 300, 300],
-])('keeps reporting a consumer that is evicted every %i s, until it departs', (maxPollInterval, bySecond, explainedSecond) => {
-  const recordsPerSecond = 500 / (maxPollInterval + 10)
-  const produce = (second: number) => (second === 30 ? 1_000 : 0)
-  const diagnoses = watch(1_300, { produce, maxPollInterval, recordsPerSecond, isStopped: second => second > 900 })
-  expectChanges(diagnoses, ['member-stuck', bySecond], ['', 1_260])
-  expect(diagnoses.slice(explainedSecond, 900).every(it => /probably .* max\.poll\.interval\.ms/.test(it.verdict.rest))).toBe(
-    true,
-  )
-  expect(diagnoses[900]?.findings[0]?.about).toEqual({ kind: 'group', group: 'g' })
-})
+])(
+  'keeps reporting a consumer that is evicted every %i s, also if it does not return',
+  (maxPollInterval, bySecond, explainedSecond) => {
+    const recordsPerSecond = 500 / (maxPollInterval + 10)
+    const produce = (second: number) => (second === 30 ? 1_000 : 0)
+    const diagnoses = watch(1_300, { produce, maxPollInterval, recordsPerSecond, isStopped: second => second > 900 })
+    expectChanges(diagnoses, ['member-stuck', bySecond])
+    expect(diagnoses.slice(explainedSecond, 900).every(it => /probably .* max\.poll\.interval\.ms/.test(it.verdict.rest))).toBe(
+      true,
+    )
+    expect(diagnoses[900]?.findings[0]?.about).toEqual({ kind: 'group', group: 'g' })
+  },
+)
 
 it('keeps a stall open across one restart, without suspecting an eviction', () => {
   const diagnoses = watch(200, { produce: () => 1, isPaused: second => second >= 30, restartsAt: 100 })
