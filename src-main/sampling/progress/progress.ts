@@ -132,6 +132,7 @@ export class GroupProgress {
     if (sample.isReset === true) this.resetMs = atMs
     if (this.estimate !== undefined && this.#isOutdated(this.estimate, atMs)) this.estimate = undefined
     this.estimate?.add(offsetSample)
+    if (this.estimate !== undefined && summary.hasCommitted) this.beginWith(this.estimate)
     return summary.endedStalls
   }
 
@@ -158,9 +159,12 @@ export class GroupProgress {
     for (const partition of this.#rows.partitions) {
       const past = estimate.of(partition)
       if (past === undefined) continue
+      // The samples see only the end of a wait that began before them, which would make a long commit interval look short.
+      const earlier = past.waits.filter(wait => wait.fromMs < (this.startedMs ?? 0))
+      const seamMs = earlier.at(-1)?.untilMs ?? 0
       this.#rows.update(partition, it => ({
         ...it,
-        waits: [...past.waits.filter(wait => wait.untilMs <= (this.startedMs ?? 0)), ...it.waits].slice(-recentWaitsMax),
+        waits: [...earlier, ...it.waits.filter(wait => wait.fromMs >= seamMs && wait.untilMs > seamMs)].slice(-recentWaitsMax),
         lastCommitMs: it.lastCommitMs ?? past.lastCommitMs,
         lastBacklogCommitMs: it.lastBacklogCommitMs ?? past.lastBacklogCommitMs,
       }))
