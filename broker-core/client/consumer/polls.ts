@@ -54,7 +54,8 @@ export class Polls {
           this.#events.emit?.({ type: 'polled', records: recordCount })
           return result
         }
-        await this.#nextEvent.sleep(leftMs, this.#neverAborted)
+        // A rounding error may be all that is left, and a simulated clock would not advance by it.
+        await this.#nextEvent.sleep(Math.max(1, leftMs), this.#neverAborted)
       }
     } finally {
       this.#isPolling = false
