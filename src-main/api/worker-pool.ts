@@ -199,7 +199,7 @@ function createEditionLookup(clusters: Clusters, localCluster: Workbench['host']
   }
 }
 
-const resolveTimeZone = (settings: Settings): string => {
+export const resolveTimeZone = (settings: Settings): string => {
   const { timeZone } = settings.preferences()
   return timeZone === 'system' ? Intl.DateTimeFormat().resolvedOptions().timeZone : timeZone
 }

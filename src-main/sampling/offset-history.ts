@@ -25,6 +25,13 @@ export interface SampledEnds {
   readonly ends: EndOffsets
 }
 
+interface LastEnds {
+  readonly atMs: number
+  readonly partitionCount: number
+  readonly endOffsetSum: number
+  readonly grewAfterMs: number | undefined
+}
+
 /** The offsets that a group has yet to consume in a partition. */
 export interface Backlog {
   readonly partition: number
@@ -117,6 +124,16 @@ export class OffsetHistory {
     const index = this.#times.findIndex(atMs => atMs >= sinceMs)
     const ends = this.#samples[index]
     return ends && { atMs: haveSameEnds(this.#samples[index - 1], ends) ? sinceMs : (this.#times[index] as number), ends }
+  }
+
+  /** Undefined unless the last sample has all end offsets. `grewAfterMs` is the time of the last sample with other ones. */
+  describeLastEnds(): LastEnds | undefined {
+    const sum = (ends: EndOffsets) => ends.reduce((total, end) => total + end, 0)
+    const ends = this.#samples.at(-1) ?? []
+    const endOffsetSum = sum(ends)
+    if (ends.length === 0 || Number.isNaN(endOffsetSum)) return undefined
+    const grewAfterMs = this.#times[this.#samples.findLastIndex(it => sum(it) < endOffsetSum)]
+    return { atMs: this.#times.at(-1) as number, partitionCount: ends.length, endOffsetSum, grewAfterMs }
   }
 
   /** The last sample of a partition. Its offset is NaN if it is unknown. */

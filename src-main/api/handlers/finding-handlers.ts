@@ -11,7 +11,7 @@ import { abridgeDiagnosis } from '../../monitoring/abridged-group.ts'
 import { createDiagnosisUpdates } from '../../monitoring/diagnosis/diagnosis-updates.ts'
 import { describeLargeGroup } from '../../monitoring/large-group.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
-import { findRegistryAddress } from '../worker-pool.ts'
+import { findRegistryAddress, resolveTimeZone } from '../worker-pool.ts'
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -62,6 +62,7 @@ export const getDiagnoses = oncePer((workbench: Workbench) => {
           host: workbench.hostOf(connection),
           records: createRecordSources(workbench, connection, monitor),
           nowMs,
+          timeZone: () => resolveTimeZone(workbench.settings),
         },
         findProxyTraffic,
       )
@@ -122,6 +123,7 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
       if (failure !== null) throw new FailureError(failure)
       return { groups: groups.length, durationMs: workbench.nowMs() - sampler.startedAtMs, ...describeMissingGroups(sampler) }
     },
+    'findings.waiting': ({ connection }) => getFindings(connection).listWaiting(),
     'findings.unsettled': ({ connection, group }) => getFindings(connection).listUnsettled(group),
     async 'findings.group'({ connection, group, isAbridged, waitsForPast }) {
       const diagnosis = await getFindings(connection).ofGroup(group, { waitsForPast })

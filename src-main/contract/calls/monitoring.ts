@@ -10,6 +10,7 @@ import type {
   GroupDiagnosis,
   SampledScope,
   UnsettledGroups,
+  WaitingGroup,
 } from '../views/findings.ts'
 import {
   call,
@@ -95,6 +96,7 @@ export const findingsCalls = {
     internal: true,
     transports: ['cli', 'mcp'],
   }),
+  'findings.waiting': call<readonly WaitingGroup[]>()(onConnection, { writes: false, internal: true }),
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */

@@ -89,6 +89,16 @@ export interface UnsettledGroups {
   readonly unjudged: readonly string[]
 }
 
+/** A group that has consumed everything, while a usually busy topic of its input receives nothing. That is a state, not a finding. */
+export interface WaitingGroup {
+  readonly group: string
+  readonly topic: string
+  readonly sinceMs: number
+  readonly verdict: Verdict
+  /** The furthest stage upstream that is known. Without `isLinked`, it has only stopped at the same time, and may be unrelated. */
+  readonly upstream?: { readonly group: string; readonly isLinked: boolean }
+}
+
 interface FixSnippet {
   readonly library: string
   readonly text: string
@@ -185,6 +195,11 @@ export interface GroupDiagnosis {
    * @internal
    */
   readonly isUnjudged?: true
+  /**
+   * If set, it has the verdict, and `findings` has only advice.
+   * @internal
+   */
+  readonly waiting?: WaitingGroup
   readonly members: readonly MemberDiagnosis[]
   /** The lag that the verdict and the findings refer to. */
   readonly lag: Lag

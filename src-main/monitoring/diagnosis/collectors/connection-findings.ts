@@ -7,7 +7,14 @@
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
-import type { DiagnosisScope, Diagnosis, Finding, GroupDiagnosis, UnsettledGroups } from '../../../contract/views/findings.ts'
+import type {
+  DiagnosisScope,
+  Diagnosis,
+  Finding,
+  GroupDiagnosis,
+  UnsettledGroups,
+  WaitingGroup,
+} from '../../../contract/views/findings.ts'
 import type { ClusterState } from '../cluster/cluster-state.ts'
 import { canExamine, diagnoseCluster, diagnoseTopic, listAllDrafts } from '../cluster/verdicts.ts'
 import { summarizeScope } from '../clients/diagnose-clients.ts'
@@ -29,6 +36,7 @@ import { ShareGroupCollector } from './share-group-collector.ts'
 import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import { type Draft, toFindingsWithClosed } from '../finding.ts'
 import { FindingList, type ListedDrafts, selectForGroup } from '../finding-list.ts'
+import { GroupInputs } from '../inputs/group-inputs.ts'
 import { Episodes } from '../episodes.ts'
 
 /** One evaluation of a cluster, shared by its own diagnosis and those of its topics. */
@@ -57,6 +65,7 @@ export class ConnectionFindings {
   readonly #clientChecker: ClientChecker
   readonly #groupFindings: GroupFindings
   readonly #pasts: GroupPasts | undefined
+  readonly #inputs: GroupInputs
   readonly #shareGroupCollector: ShareGroupCollector | undefined
   readonly #recordInspector: RecordInspector | undefined
   readonly #recentEvaluation: EvaluationCache<Evaluation>
@@ -73,6 +82,12 @@ export class ConnectionFindings {
     this.#clusterCollector = new ClusterStateCollector(sources)
     this.#pasts = sources.host === undefined && sources.kind !== 'directory' ? new GroupPasts(sources.monitor) : undefined
     this.#groupFindings = new GroupFindings(sources.monitor, sources.nowMs, this.#pasts)
+    this.#inputs = new GroupInputs({
+      monitor: sources.monitor,
+      timeZone: sources.timeZone ?? (() => 'UTC'),
+      diagnose: group => this.#diagnose(group, true),
+      readActivity: async () => await this.#findTraffic()?.activity('all'),
+    })
     this.#shareGroupCollector = sources.host && new ShareGroupCollector(sources.host.traffic, sources.nowMs)
     this.#recordInspector =
       sources.host && sources.records && new RecordInspector(sources.records, sources.host, sources.monitor.client.env)
@@ -126,6 +141,15 @@ export class ConnectionFindings {
 
   /** Diagnoses one group. Returns null if the cluster does not list it. A page reads the group's past in the background instead. */
   async ofGroup(group: string, { waitsForPast = false } = {}): Promise<GroupDiagnosis | null> {
+    const diagnosis = await this.#diagnose(group, waitsForPast)
+    return diagnosis && (await this.#inputs.complete(group, diagnosis, { waits: waitsForPast }))
+  }
+
+  listWaiting(): Promise<WaitingGroup[]> {
+    return this.#inputs.listWaiting()
+  }
+
+  async #diagnose(group: string, waitsForPast: boolean): Promise<GroupDiagnosis | null> {
     const needsNewRound = await this.#openGroup(group, waitsForPast)
     await (needsNewRound ? this.#evaluateAgain() : this.#recentEvaluation.get({ maxAgeMs: openGroupFreshMs }))
     const diagnosis = this.#groupFindings.diagnose(group)

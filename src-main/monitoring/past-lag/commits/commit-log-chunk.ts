@@ -62,7 +62,8 @@ export interface CommitChunk {
   readonly topics: ReadonlySet<string>
   readonly hasHoles: boolean
   readonly hasOwnRecords: boolean
-  readonly hasOwnTransactions: boolean
+  /** The producers that have committed the group's offsets in transactions. */
+  readonly ownProducerIds: ReadonlySet<number>
   /** Whether Kafka would store the first commit of another group in this partition too. Undefined without one. */
   readonly usesKafkaHash: boolean | undefined
 }
@@ -87,7 +88,7 @@ export class ChunkScanner {
   #lastMs = Number.NEGATIVE_INFINITY
   #bytes = 0
   #hasOwnRecords = false
-  #hasOwnTransactions = false
+  readonly #ownProducerIds = new Set<number>()
   #usesKafkaHash: boolean | undefined
 
   constructor(location: GroupLocation, fromOffset: number, compression: Compression) {
@@ -135,7 +136,7 @@ export class ChunkScanner {
       topics: new Set([...this.#keys.values()].map(it => it.topic)),
       hasHoles: this.#entries.some(it => it.kind === 'hole'),
       hasOwnRecords: this.#hasOwnRecords,
-      hasOwnTransactions: this.#hasOwnTransactions,
+      ownProducerIds: this.#ownProducerIds,
       usesKafkaHash: this.#usesKafkaHash,
     }
   }
@@ -151,7 +152,7 @@ export class ChunkScanner {
         continue
       }
       this.#hasOwnRecords = true
-      this.#hasOwnTransactions ||= transaction !== undefined
+      if (transaction !== undefined) this.#ownProducerIds.add(producerId)
       const record = decodeGroupRecord(cursor.key() as Uint8Array, cursor.value())
       if (record?.type === 'OffsetCommit' || record?.type === 'LegacyOffsetCommit') {
         const topicId = record.type === 'OffsetCommit' ? record.value?.topicId : undefined

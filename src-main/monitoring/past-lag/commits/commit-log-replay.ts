@@ -156,7 +156,7 @@ class Replay {
 
   add(chunk: CommitChunk): void {
     this.#readNumber = chunk.readNumber
-    this.#isInLogOrder &&= !chunk.hasOwnTransactions
+    this.#isInLogOrder &&= chunk.ownProducerIds.size === 0
     this.#firstMs = Math.min(this.#firstMs, chunk.firstMs)
     for (const entry of chunk.entries) {
       if (entry.kind === 'commit') this.#addCommit(entry, chunk.readNumber)

@@ -1,0 +1,150 @@
+// Judges the input of a group that has nothing to consume, and follows a silent topic upstream.
+import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+import { mapConcurrently } from '../../../base/scheduling/async.ts'
+import { knownLagMs } from '../../../contract/lag.ts'
+import type { GroupDiagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
+import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
+import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
+import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
+import { hourMs } from '../../../shared/time/time-units.ts'
+import { describeTrouble, type InputWait, type Stage, toWaitingGroup, withInputWait } from './input-wait.ts'
+import { listObservedProducers, selectTransactionalProducers } from './topic-producers.ts'
+import { type Silence, TopicSilences } from './topic-silences.ts'
+
+interface InputSources {
+  readonly monitor: ConnectionMonitor
+  readonly timeZone: () => string
+  /** The diagnosis without a verdict on the input. */
+  readonly diagnose: (group: string) => Promise<GroupDiagnosis | null>
+  readonly readActivity: () => Promise<ClientActivity | undefined>
+}
+
+const topicsPerGroupMax = 10
+const listedGroupsMax = 50
+const candidatesMax = 20
+const stagesMax = 6
+const concurrency = 4
+/** The oldest waiting record dates a stop only to within a commit interval, and a pipeline takes a while to drain. */
+const sameTimeMs = 20_000
+
+export class GroupInputs {
+  readonly #sources: InputSources
+  readonly #silences: TopicSilences
+  readonly #running = new Map<string, Promise<unknown>>()
+  readonly #waits = new Map<string, InputWait>()
+
+  constructor(sources: InputSources) {
+    this.#sources = sources
+    this.#silences = new TopicSilences(sources.monitor)
+  }
+
+  /** Adds the verdict on the group's input. A page gets the previous one at once, while the next is being prepared. */
+  async complete(group: string, diagnosis: GroupDiagnosis, { waits }: { readonly waits: boolean }): Promise<GroupDiagnosis> {
+    if (!hasNothingToDo(diagnosis)) return diagnosis
+    const refreshed = this.#refresh(group)
+    if (waits) await refreshed
+    const wait = this.#findWait(group)
+    return wait === undefined ? diagnosis : withInputWait(diagnosis, wait, this.#sources.timeZone())
+  }
+
+  /** In a large cluster, this covers only the groups that are on screen. */
+  async listWaiting(): Promise<WaitingGroup[]> {
+    const { sampler } = this.#sources.monitor
+    const groups = sampler.now.value.groups
+      .filter(it => it.state !== 'Empty' && (!sampler.budget.isLimited || sampler.onScreen.groups.has(it.group)))
+      .filter(it => it.topics.some(topic => this.#silences.mayBeSilent(topic)))
+      .slice(0, listedGroupsMax)
+    const results = await mapConcurrently(groups, concurrency, async ({ group }) => {
+      await this.#refresh(group)
+      const wait = this.#findWait(group)
+      const diagnosis = wait && (await this.#sources.diagnose(group))
+      return wait && diagnosis && hasNothingToDo(diagnosis) ? [toWaitingGroup(diagnosis, wait, this.#sources.timeZone())] : []
+    })
+    return results.flat()
+  }
+
+  #findWait(group: string): InputWait | undefined {
+    const wait = this.#waits.get(group)
+    return wait !== undefined && this.#silences.mayBeSilent(wait.silence.topic) ? wait : undefined
+  }
+
+  #refresh(group: string): Promise<unknown> {
+    const { sampler } = this.#sources.monitor
+    const running =
+      this.#running.get(group) ??
+      this.#judge([group])
+        .catch(() => undefined)
+        .then(wait => {
+          for (const name of this.#waits.keys()) if (sampler.listed(name) === undefined) this.#waits.delete(name)
+          if (wait === undefined) this.#waits.delete(group)
+          else this.#waits.set(group, wait)
+          this.#running.delete(group)
+        })
+    this.#running.set(group, running)
+    return running
+  }
+
+  /** Judges the last group of `path`, which leads upstream from the one that the user has asked about. */
+  async #judge(path: readonly string[]): Promise<InputWait | undefined> {
+    const group = path.at(-1) as string
+    const topics = this.#sources.monitor.sampler.listed(group)?.topics.filter(it => this.#silences.mayBeSilent(it)) ?? []
+    const waits = await mapConcurrently(topics.slice(0, topicsPerGroupMax), concurrency, async topic => {
+      const { silence, isUnusual = false } = (await this.#silences.find(topic)) ?? {}
+      if (silence === undefined) return []
+      const wait = { group, silence, ...(await this.#lookUpstream(silence, isUnusual, path)) }
+      return isUnusual || hasLinkedTrouble(wait) ? [wait] : []
+    })
+    return waits.flat().find(hasLinkedTrouble) ?? waits.flat()[0]
+  }
+
+  async #lookUpstream(
+    silence: Silence,
+    isUnusual: boolean,
+    path: readonly string[],
+  ): Promise<Pick<InputWait, 'producer' | 'coincident'>> {
+    const { monitor, readActivity } = this.#sources
+    const others = monitor.sampler.now.value.groups.filter(it => !path.includes(it.group) && !it.topics.includes(silence.topic))
+    const stopped = others
+      .map(it => ({ group: it.group, distanceMs: Math.abs(findStoppedMs(it) - silence.sinceMs) }))
+      .filter(it => it.distanceMs <= hourMs)
+      .sort((one, other) => one.distanceMs - other.distanceMs)
+      .slice(0, candidatesMax)
+    if (stopped.length === 0 && !isUnusual) return {}
+
+    const activity = await readActivity()
+    const observed = activity === undefined ? [] : listObservedProducers(activity, silence).filter(it => !path.includes(it))
+    const starved = others.filter(it => it.state !== 'Empty' && it.topics.some(topic => this.#silences.mayBeSilent(topic)))
+    const candidates = [...new Set([...stopped, ...starved].map(it => it.group))].slice(0, candidatesMax)
+    const linked = observed.length > 0 ? observed : await selectTransactionalProducers(monitor, silence, candidates)
+    const producers = await mapConcurrently(linked.slice(0, concurrency), concurrency, it => this.#examineStage(it, path))
+    const producer = producers.find(it => it.trouble) ?? producers.find(it => it.wait) ?? producers[0]
+    if (producer !== undefined || !isUnusual) return { producer }
+
+    const sameTime = stopped.filter(it => it.distanceMs <= sameTimeMs).slice(0, concurrency)
+    const stages = await mapConcurrently(sameTime, concurrency, it => this.#examineStage(it.group, undefined))
+    return { coincident: stages.find(it => it.trouble) }
+  }
+
+  /** With a `path`, a stage that has no trouble of its own is followed further. */
+  async #examineStage(group: string, path: readonly string[] | undefined): Promise<Stage> {
+    const diagnosis = await this.#sources.diagnose(group)
+    const trouble = diagnosis === null ? undefined : describeTrouble(group, diagnosis)
+    const isFollowed = trouble === undefined && path !== undefined && path.length < stagesMax
+    return { group, trouble, wait: isFollowed ? await this.#judge([...path, group]) : undefined }
+  }
+}
+
+function hasNothingToDo(diagnosis: GroupDiagnosis): boolean {
+  const { members, trend, isUnjudged } = diagnosis
+  const isKeepingUp = trend === 'caught-up' || trend === 'keeping-up'
+  return members.length > 0 && isKeepingUp && isUnjudged !== true && describeTrouble('', diagnosis) === undefined
+}
+
+const hasLinkedTrouble = ({ producer }: InputWait): boolean =>
+  producer !== undefined && (producer.trouble !== undefined || (producer.wait !== undefined && hasLinkedTrouble(producer.wait)))
+
+/** When the group's oldest waiting record arrived. NaN unless that is long enough ago for a stall. */
+function findStoppedMs({ lag: { now } }: ListedSampledGroup): number {
+  const lagMs = knownLagMs(now) ?? 0
+  return now.asOfMs === null || lagMs < minStallThresholdMs ? Number.NaN : now.asOfMs - lagMs
+}
