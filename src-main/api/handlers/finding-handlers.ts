@@ -123,7 +123,14 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
       if (failure !== null) throw new FailureError(failure)
       return { groups: groups.length, durationMs: workbench.nowMs() - sampler.startedAtMs, ...describeMissingGroups(sampler) }
     },
-    'findings.waiting': ({ connection }) => getFindings(connection).listWaiting(),
+    async 'findings.waiting'({ connection, groups }) {
+      const { sampler } = workbench.monitors.of(connection)
+      if (groups !== undefined) {
+        sampler.show({ groups })
+        await sampler.untilRead(firstSamplesTimeoutMs)
+      }
+      return await getFindings(connection).listWaiting(groups)
+    },
     'findings.unsettled': ({ connection, group }) => getFindings(connection).listUnsettled(group),
     async 'findings.group'({ connection, group, isAbridged, waitsForPast }) {
       const diagnosis = await getFindings(connection).ofGroup(group, { waitsForPast })

@@ -53,7 +53,7 @@ interface Server {
   send(request: ControlRequest, signal: AbortSignal, onItem: (item: never) => void): Promise<unknown>
 }
 
-const groupOperations = new Set(['findings.group', 'groups.account'])
+const groupOperations = new Set(['findings.group', 'findings.waiting', 'groups.account'])
 const recordHistoryOperations = new Set(['records.explain', 'trace.downstream'])
 
 /** Returns the app that runs an operation best. The command's own process runs it if there is none. */

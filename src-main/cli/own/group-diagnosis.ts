@@ -29,8 +29,8 @@ export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): s
 export const isExamined = ({ topicLags, findings }: GroupDiagnosis): boolean => topicLags !== undefined || findings.length > 0
 
 /** Whether the members' next commit would tell their consume rate, and with it the verdict. */
-const isAwaitingCommit = ({ verdict, members, readPerSecond }: GroupDiagnosis): boolean =>
-  verdict.tone === 'info' && members.length > 0 && readPerSecond === null
+const isAwaitingCommit = ({ verdict, members, readPerSecond, waiting }: GroupDiagnosis): boolean =>
+  verdict.tone === 'info' && waiting === undefined && members.length > 0 && readPerSecond === null
 
 /**
  * Repeats `read` until the sampler's diagnosis does not contradict `shown`. With `waitsForCommit`, it also waits while `isAwaitingCommit`.

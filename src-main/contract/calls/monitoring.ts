@@ -96,7 +96,15 @@ export const findingsCalls = {
     internal: true,
     transports: ['cli', 'mcp'],
   }),
-  'findings.waiting': call<readonly WaitingGroup[]>()(onConnection, { writes: false, internal: true }),
+  /** In a large cluster, only `groups` and those on screen are judged. */
+  'findings.waiting': call<readonly WaitingGroup[]>()(
+    onConnection.extend({ groups: z.array(onGroup.shape.group).max(100).optional() }),
+    {
+      writes: false,
+      internal: true,
+      transports: ['ui', 'cli'],
+    },
+  ),
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */

@@ -5,9 +5,10 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { pastGroupsMax } from '../../../contract/limits.ts'
-import type { Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { Finding, GroupDiagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../../monitoring/diagnosis/groups/diagnose-group.ts'
+import { silenceMinMs } from '../../../monitoring/diagnosis/inputs/silence-rule.ts'
 import { fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
@@ -15,6 +16,7 @@ import { lookUpOffsets } from '../../kafka/groups/read-groups.ts'
 import { isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
 import { fetchDetailFromApp, type GroupSource } from './group-source.ts'
 import { explainedGroupsMax } from './lag-reasons.ts'
+import type { GroupTopicLag } from './topic-lags.ts'
 
 const concurrentDetailsMax = 8
 
@@ -23,6 +25,7 @@ export interface DiagnosisSources {
   /** The app that is already sampling the cluster. */
   readonly runningApp: AppCalls | undefined
   readonly openCluster: () => Promise<ClusterApi>
+  readonly isClusterOpen: () => boolean
   readonly isWatching: boolean
   readonly signal: AbortSignal
 }
@@ -90,6 +93,34 @@ async function mayHaveOldRecords(client: KafkaClient, { partitions, asOfMs }: Gr
     const firstRecentOffset = recentOffsets.get(partitionName(topic, partition)) ?? -1
     return firstRecentOffset < 0 || firstRecentOffset > (committed ?? 0)
   })
+}
+
+/**
+ * Lists the groups of `rows` that are waiting for their input. Without an app, that takes a sampler, which is started for it only if the
+ * user has named the groups and one of their topics has no recent record.
+ */
+export async function listWaitingGroups(
+  rows: readonly GroupTopicLag[],
+  areNamed: boolean,
+  { source: { client }, runningApp: app, openCluster, isClusterOpen, signal }: DiagnosisSources,
+): Promise<readonly WaitingGroup[]> {
+  const names = new Set(rows.map(it => it.group))
+  const request = areNamed ? { groups: [...names].slice(0, explainedGroupsMax) } : {}
+  async function read() {
+    if (app !== undefined) return await app.call('findings.waiting', { ...request, connection: app.connection }, { signal })
+    const isWorthSampling = isClusterOpen() || (areNamed && client !== undefined && (await hasSilentTopic(client, rows)))
+    return isWorthSampling ? await (await openCluster()).call('findings.waiting', request) : []
+  }
+  // An app of an earlier release lacks this call.
+  return (await read().catch(() => [])).filter(it => names.has(it.group))
+}
+
+async function hasSilentTopic(client: KafkaClient, rows: readonly GroupTopicLag[]): Promise<boolean> {
+  const listPartitions = ({ topic, partitions }: GroupTopicLag) =>
+    Array.from({ length: partitions }, (_, partition) => ({ topic, partition }))
+  const timestampMs = Date.now() - silenceMinMs
+  const recentOffsets = await lookUpOffsets(client, rows.flatMap(listPartitions), { timestampMs }, { timeoutMs: 5_000 })
+  return rows.some(row => listPartitions(row).every(it => (recentOffsets.get(partitionName(it.topic, it.partition)) ?? -1) < 0))
 }
 
 /** The groups for which the app has findings, even if they have no lag. */

@@ -6,7 +6,8 @@ import type { AppCalls } from '../../connection/running-cluster.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
-import { diagnoseGroups, type DiagnosisSources, listGroupsWithFindings } from './group-diagnoses.ts'
+import { diagnoseGroups, type DiagnosisSources, listGroupsWithFindings, listWaitingGroups } from './group-diagnoses.ts'
+import { formatVerdict } from '../group-diagnosis.ts'
 import { findWatchingApp, openGroupSource } from './group-source.ts'
 import { flag, type Option, text, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
@@ -74,7 +75,14 @@ export const lag = defineCommand({
       workbench ??= createCommandWorkbench(context, { reads: 'cli', writes: 'cli' })
       return await workbench.open(io.signal)
     }
-    const session: Session = { source, runningApp, openCluster, isWatching: given.watch, previousLags: new Map() }
+    const session: Session = {
+      source,
+      runningApp,
+      openCluster,
+      isClusterOpen: () => workbench !== undefined,
+      isWatching: given.watch,
+      previousLags: new Map(),
+    }
     await printLags(context, session).finally(() => workbench?.close())
   },
 })
@@ -118,7 +126,9 @@ async function refresh({ given, io }: Context, session: Session): Promise<readon
   const { rows, reasons } = await explainLags(fetchedRows, await listGroupsWithFindings(runningApp), diagnose, similarMax)
   await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
   if (isFirstRefresh) reportRemovedRecords(rows, io)
-  for (const reason of reasons) io.printError(reason)
+  const waiting = await listWaitingGroups(rows, given.group.length > 0, sources)
+  const unexplained = waiting.filter(({ group }) => !reasons.some(it => it.startsWith(`${group}: `)))
+  for (const reason of [...reasons, ...unexplained.map(it => `${it.group}: ${formatVerdict(it.verdict)}`)]) io.printError(reason)
   for (const line of await describeFetchLags(runningApp, given.group)) io.printError(line)
   return rows
 }

@@ -145,8 +145,8 @@ export class ConnectionFindings {
     return diagnosis && (await this.#inputs.complete(group, diagnosis, { waits: waitsForPast }))
   }
 
-  listWaiting(): Promise<WaitingGroup[]> {
-    return this.#inputs.listWaiting()
+  listWaiting(groups: readonly string[] | undefined): Promise<WaitingGroup[]> {
+    return this.#inputs.listWaiting(groups)
   }
 
   async #diagnose(group: string, waitsForPast: boolean): Promise<GroupDiagnosis | null> {

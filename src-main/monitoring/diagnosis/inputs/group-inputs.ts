@@ -47,11 +47,14 @@ export class GroupInputs {
     return wait === undefined ? diagnosis : withInputWait(diagnosis, wait, this.#sources.timeZone())
   }
 
-  /** In a large cluster, this covers only the groups that are on screen. */
-  async listWaiting(): Promise<WaitingGroup[]> {
+  async listWaiting(only: readonly string[] | undefined): Promise<WaitingGroup[]> {
     const { sampler } = this.#sources.monitor
     const groups = sampler.now.value.groups
-      .filter(it => it.state !== 'Empty' && (!sampler.budget.isLimited || sampler.onScreen.groups.has(it.group)))
+      .filter(
+        it =>
+          it.state !== 'Empty' &&
+          (only?.includes(it.group) ?? (!sampler.budget.isLimited || sampler.onScreen.groups.has(it.group))),
+      )
       .filter(it => it.topics.some(topic => this.#silences.mayBeSilent(topic)))
       .slice(0, listedGroupsMax)
     const results = await mapConcurrently(groups, concurrency, async ({ group }) => {
