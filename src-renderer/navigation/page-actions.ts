@@ -14,6 +14,7 @@ export type PageAction =
   | 'import-records'
   | 'edit-note'
   | 'explain'
+  | 'show-top-keys'
   | 'add-partitions'
   | 'reassign'
   | `${'reset' | 'delete'}-offsets`

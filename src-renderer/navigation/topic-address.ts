@@ -13,7 +13,8 @@ export type TopicView = (typeof topicViews)[number]
 
 /** Where the messages of a topic open: at one record, or at a time. */
 export type TopicStart =
-  | { readonly kind: 'record'; readonly partition: number; readonly offset: number }
+  /** With `orNext`, the link means the first record from this offset on. */
+  | { readonly kind: 'record'; readonly partition: number; readonly offset: number; readonly orNext?: true }
   | { readonly kind: 'time'; readonly timestampMs: number }
 
 /** The state of the Messages view. It is part of the URL, so that a shared link shows the same records. */
@@ -183,14 +184,17 @@ function parseStorageView(segments: readonly string[]): ViewState {
 /** For example `['record', '3', '1200']` or `['time', '1700000000000']`. */
 function writeTopicStart(at: TopicStart | undefined): string[] {
   if (at === undefined) return []
-  return at.kind === 'time' ? ['time', String(at.timestampMs)] : ['record', String(at.partition), String(at.offset)]
+  return at.kind === 'time'
+    ? ['time', String(at.timestampMs)]
+    : [at.orNext ? 'next' : 'record', String(at.partition), String(at.offset)]
 }
 
 function parseTopicStart([kind, ...numbers]: readonly string[]): TopicStart | undefined {
   const [first, second] = numbers.map(text => parseNumber(text))
   if (kind === 'time' && first !== undefined) return { kind, timestampMs: first }
-  if (kind === 'record' && first !== undefined && second !== undefined) return { kind, partition: first, offset: second }
-  return undefined
+  if (first === undefined || second === undefined) return undefined
+  if (kind === 'next') return { kind: 'record', partition: first, offset: second, orNext: true }
+  return kind === 'record' ? { kind, partition: first, offset: second } : undefined
 }
 
 const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined)

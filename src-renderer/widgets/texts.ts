@@ -41,7 +41,8 @@ export const texts = {
 
   table: {
     filter: (name: string) => `Filter ${lowercaseUnlessAcronym(name)}`,
-    filterPlaceholder: (name: string) => `Filter ${lowercaseUnlessAcronym(name)}…`,
+    filterPlaceholder: (name: string, comparable?: string) =>
+      `Filter ${lowercaseUnlessAcronym(name)}${comparable === undefined ? '…' : `, e.g. ${comparable}>100`}`,
     of: (shown: string, all: string) => `${shown} of ${all}`,
     noMatch: (noun: string, text: string) => `No ${noun} matches “${text}”.`,
     columns: 'Columns',

@@ -153,6 +153,25 @@ it('gives a healthy group one sentence, before any finding that ended long ago',
   expect(readAnswers()).toMatch(/not arriving\?billing has no lag\. \[old\]/)
 })
 
+it('leads with the verdict of a waiting group, instead of an older observation', async () => {
+  const verdict = { tone: 'info', main: 'billing is waiting.', rest: '[why]', finding: null } as const
+  const waiting = { group: 'billing', topic: 'orders', sinceMs: 1, verdict }
+  const old = {
+    ...idle,
+    id: 'consuming',
+    sentence: 'billing has no lag.',
+    questions: ['nothing'],
+    library: null,
+    suspects: [],
+  } as const
+  const { user } = await renderComponent(<ExplanationsBar route={route} findings={[]} waiting={waiting} topics={['orders']} />, {
+    'findings.explain': { explanations: [], observations: [old], missing: ['[loaded]'] },
+  })
+  await user.click(screen.getByRole('button', { name: 'not arriving?' }))
+  await screen.findByText('[loaded]')
+  expect(readAnswers()).toMatch(/not arriving\?billing is waiting\. \[why\]\[loaded\]/)
+})
+
 it('does not report a failed check as having found nothing', async () => {
   const { user } = await renderComponent(bar, { 'findings.explain': failWith({ code: 'NOT_FOUND', message: 'No such group' }) })
   await user.click(screen.getByRole('button', { name: 'still here?' }))

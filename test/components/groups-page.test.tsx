@@ -53,3 +53,24 @@ it('shows the progress and the ages in a large cluster, and has its visible rows
   bridge.emit('cluster.status', toStatus({ progress: { ...progress, unreadGroups: 0 } }))
   await screen.findByText('Lags are up to 4 min old, the topic list up to 30 s.')
 })
+
+it.each([
+  ['lag>100', ['big', 'partial']],
+  ['lag >= 1,000', ['big']],
+  ['lag<500', ['small', 'zero']],
+  ['lag=0', ['zero']],
+  ['lag>0 sm', ['small']],
+  ['big lag>', ['big']],
+])('filters by %s, and takes no unknown or partial lag for a small one', async (text, expected) => {
+  const groups = listGroups(
+    { group: 'big', lag: { kind: 'exact', records: 1_000 } },
+    { group: 'partial', lag: { kind: 'at-least', records: 200 } },
+    { group: 'small', lag: { kind: 'exact', records: 100 } },
+    { group: 'zero', lag: { kind: 'exact', records: 0 } },
+    { group: 'unread', lag: { kind: 'unknown' } },
+  )
+  const responses = { 'cluster.status': [toStatus({})], 'groups.lagLines': [], 'groups.watch': [groups] }
+  const { user } = await renderComponent(<PageInShell />, responses)
+  await user.type(await screen.findByPlaceholderText('Filter groups, e.g. lag>100'), text)
+  expect(screen.queryAllByText(/^(big|partial|small|zero|unread)$/).map(it => it.textContent)).toEqual(expected)
+})

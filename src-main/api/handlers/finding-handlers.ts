@@ -96,6 +96,7 @@ async function explain(workbench: Workbench, { connection, ...subject }: ParsedO
     isDiskFull: host?.measureDisk()?.level === 'full',
     nowMs: workbench.nowMs,
     diagnose: () => getDiagnoses(workbench)(connection).now(),
+    findWaiting: async group => (await getDiagnoses(workbench)(connection).ofGroup(group, { waitsForPast: true }))?.waiting,
     async forecast(topic, partition) {
       const { getForecastSources } = await import('./file-handlers.ts')
       const { forecastStorage } = await import('../../storage-inspection/forecast/storage-forecast.ts')

@@ -116,7 +116,16 @@ export interface Cost {
 export type Subject =
   | { readonly kind: 'cluster' | 'access' | 'transactions' }
   | { readonly kind: 'topic'; readonly topic: string }
-  | { readonly kind: 'group'; readonly group: string; readonly records?: readonly PartitionPosition[] }
+  | {
+      readonly kind: 'group'
+      readonly group: string
+      readonly records?: readonly PartitionPosition[]
+      /**
+       * The partition that receives far more records than the others, at the group's committed offset.
+       * @internal
+       */
+      readonly hotPartition?: PartitionPosition
+    }
   | { readonly kind: 'connector'; readonly connector: string }
   /** `keys` are the ids by which the Requests page identifies these clients. */
   | { readonly kind: 'clients'; readonly keys: readonly string[]; readonly records?: readonly PartitionPosition[] }

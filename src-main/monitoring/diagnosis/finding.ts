@@ -88,7 +88,7 @@ export function compareWorstFirst(one: Draft, other: Draft): number {
 
 /** Drafts with the same key are merged. The key ignores which records a draft points to, so it stays the same while a consumer advances. */
 export const toDraftKey = ({ id, about, of: qualifier = '', sharedCause }: Draft): string =>
-  JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, qualifier]])
+  JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined, hotPartition: undefined }, qualifier]])
 
 /** An alarm is a problem or a risk that is more than advice about settings. */
 export const isAlarm = (draft: Draft): boolean => determineLevel(draft) !== 'hint' && !isAdvice(draft)

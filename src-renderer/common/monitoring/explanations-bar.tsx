@@ -7,7 +7,7 @@ import {
   type Explanations,
   type Observation,
 } from '../../../src-main/contract/views/explanations.ts'
-import type { Finding } from '../../../src-main/contract/views/findings.ts'
+import type { Finding, WaitingGroup } from '../../../src-main/contract/views/findings.ts'
 import { introduceSuspects, withoutSuspects } from '../../../src-main/shared/wording/suspects-text.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
 import { FindingLink, routeOfSubject } from '../../navigation/finding-link.tsx'
@@ -35,6 +35,7 @@ interface ExplanationsBarProps {
   readonly route: RouteOf<'group'> | RouteOf<'topic'>
   /** The open findings of the group or topic. */
   readonly findings: readonly Finding[] | undefined
+  readonly waiting?: WaitingGroup | undefined
   /** The topic itself, or those that the group consumes. */
   readonly topics: readonly string[]
   /** Keeps the bar to one line until a question is chosen, by cutting off the first notable explanation beside the questions. */
@@ -126,7 +127,7 @@ interface AnswersProps extends Omit<ExplanationsBarProps, 'isCompact' | 'list'> 
 }
 
 /** Findings come first, because a harmless fact about the configuration must not distract from real trouble. */
-function Answers({ route, findings = [], topics, question, call }: AnswersProps) {
+function Answers({ route, findings = [], waiting, topics, question, call }: AnswersProps) {
   const { connection } = route
   // The cause may also lie with a producer or a broker.
   const isUpstream = (finding: Finding) =>
@@ -143,16 +144,23 @@ function Answers({ route, findings = [], topics, question, call }: AnswersProps)
   const closed = diagnosis?.earlier?.filter(it => namesSubject(it) && !openByKey.has(it.key)) ?? []
   const causes = [...openByKey.values(), ...closed].filter(it => answersQuestion(it, question))
   const isAboutNow = question === 'nothing' || question === 'late'
+  // The page's verdict is newer than the observations, which repeat it.
+  const lead = isAboutNow ? waiting?.verdict : undefined
   const isOld = (finding: Finding) =>
     isAboutNow && (diagnosis?.asOfMs ?? 0) - (finding.closed?.atMs ?? Infinity) > recentlyClosedMs
   return (
     <section className={styles.answers} aria-label={formatQuestion(question)} tabIndex={0}>
       <h2>{formatQuestion(question)}</h2>
+      {lead !== undefined && (
+        <p>
+          <b>{lead.main}</b> <span className="muted">{lead.rest}</span>
+        </p>
+      )}
       <Causes route={route} findings={causes.filter(it => !isOld(it))} />
       <Loaded state={call} lines={2}>
         {({ explanations, observations = [], missing }) => {
           const answers = explanations.filter(it => it.question === question)
-          const unexplained = observations.filter(it => it.questions.includes(question))
+          const unexplained = lead === undefined ? observations.filter(it => it.questions.includes(question)) : []
           const observed = answers.filter(it => it.isNotable)
           const possible = answers.filter(it => !it.isNotable && !unexplained.some(({ id }) => id === it.id))
           return (
@@ -167,7 +175,7 @@ function Answers({ route, findings = [], topics, question, call }: AnswersProps)
                   <ExplanationList explanations={possible} />
                 </>
               )}
-              {answers.length + causes.length + unexplained.length === 0 && (
+              {lead === undefined && answers.length + causes.length + unexplained.length === 0 && (
                 <p>Nothing that Brokerbench can see explains this.</p>
               )}
               {missing.length > 0 && <p className="muted">{missing.join(' ')}</p>}

@@ -7,7 +7,7 @@ import type { GroupLagLine, GroupSummary, WatchedGroup } from '../../../src-main
 import { Sparkline } from '../../charts/sparkline.tsx'
 import { formatCount, unknownText } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, formatTimeLag } from '../../../src-main/shared/wording/lag-text.ts'
-import { knownLagMs, knownRecords, type LagTrend } from '../../../src-main/contract/lag.ts'
+import { isComplete, knownLagMs, knownRecords, type Lag, type LagTrend } from '../../../src-main/contract/lag.ts'
 import { toLinePoints } from '../../charts/lag-points.ts'
 import { Status, type Tone } from '../../widgets/display/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
@@ -118,6 +118,11 @@ function RecentLag({ group }: { readonly group: string }) {
 const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
 const hasSeriousFinding = (group: WatchedGroup): boolean => findAlarmTone(group) !== undefined
 
+function toLagRange(lag: Lag): [min: number, max: number] {
+  const min = knownRecords(lag) ?? -Infinity
+  return [min, isComplete(lag) ? min : Infinity]
+}
+
 const standardColumns: readonly Column<WatchedGroup>[] = [
   { id: 'state', title: columnTexts.state, widthPx: 98, spare: 3, value: ({ state }) => formatGroupState(state) },
   {
@@ -168,6 +173,7 @@ const standardColumns: readonly Column<WatchedGroup>[] = [
     align: 'end',
     mono: true,
     value: ({ lag }) => knownRecords(lag),
+    comparison: { name: 'lag', range: ({ lag }) => toLagRange(lag) },
     render: row => <span className={findAlarmTone(row)}>{row.topics.length === 0 ? unknownText : formatLag(row.lag)}</span>,
     hint: columnTexts.lagHint,
   },

@@ -1,11 +1,19 @@
 // The headline of a group's page. A *finding* is one result of the group's diagnosis, such as "billing is stuck on 5 partitions". It has a
 // `sentence`, its `evidence` and a fix (`cure`). `about.records` lists the records that the group is stuck at, if any.
 import type { ReactNode } from 'react'
-import type { Finding, PartitionPosition, Verdict } from '../../../src-main/contract/views/findings.ts'
+import type {
+  Finding,
+  GroupDiagnosis,
+  PartitionPosition,
+  Verdict,
+  WaitingGroup,
+} from '../../../src-main/contract/views/findings.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { isLibraryDefault, levelTones } from '../../common/monitoring/group-findings.tsx'
 import { PageHead } from '../../common/monitoring/headline.tsx'
 import { PoisonRecordButton } from '../../common/records/record-reset.tsx'
+import { FindingLink } from '../../navigation/finding-link.tsx'
+import { openWithAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
@@ -24,12 +32,12 @@ const lagTexts = texts.lag
 const buttonsMax = 4
 const otherFindingsMax = 3
 
-interface GroupHeadProps {
+interface GroupHeadProps extends Pick<GroupDiagnosis, 'waiting' | 'unconfirmed'> {
   readonly connection: string
   readonly group: string
   /** The summary of the group's health: a headline (`main`), the details (`rest`), and the finding that it is based on, if any. */
   readonly verdict: Verdict
-  /** Worst first. The verdict already shows the first one. */
+  /** Worst first. The verdict already shows the first one, unless the group is waiting. */
   readonly findings: readonly Finding[]
   /** The record to link to if no finding names one. */
   readonly nextRecord: PartitionPosition | undefined
@@ -44,18 +52,24 @@ interface GroupHeadProps {
  * - A consumer group that is stuck gets a row of buttons below the headline, one for each record that it is stuck at.
  * - A share group that is stuck gets a single button in the headline, for the first such record.
  * - A group that is unhealthy, but not stuck at any record, gets a button in the headline for `nextRecord`.
+ *
+ * A waiting group links upstream instead, and one with a hot partition links to that partition's top keys.
  */
 export function GroupHead({
   connection,
   group,
   verdict,
   findings,
+  waiting,
+  unconfirmed,
   nextRecord,
   isStopped = false,
   isShareGroup = false,
 }: GroupHeadProps) {
   const stuckRecords = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
-  const needsAttention = verdict.tone !== 'good' && verdict.tone !== 'muted'
+  const needsAttention = verdict.tone !== 'good' && verdict.tone !== 'muted' && waiting === undefined
+  const subject = (verdict.finding ?? unconfirmed)?.about
+  const hotPartition = subject?.kind === 'group' ? subject.hotPartition : undefined
   const linkedNextRecord = needsAttention && stuckRecords.length === 0 ? nextRecord : undefined
   const stoppedAtText = isStopped && linkedNextRecord !== undefined ? describeStoppedAt(linkedNextRecord) : ''
   const shareGroupStuckRecord = isShareGroup ? stuckRecords[0] : undefined
@@ -65,7 +79,18 @@ export function GroupHead({
   return (
     <>
       <PageHead tone={verdict.tone} main={verdict.main} {...arrangeDetails(verdict, stoppedAtText)}>
-        <MainAction connection={connection} finding={verdict.finding} nextRecord={linkedNextRecord} />
+        {waiting !== undefined && <UpstreamLink connection={connection} waiting={waiting} />}
+        {hotPartition === undefined ? (
+          <MainAction connection={connection} finding={verdict.finding} nextRecord={linkedNextRecord} />
+        ) : (
+          <Button
+            tone="primary"
+            title={lagTexts.topKeysHint(partitionName(hotPartition))}
+            onClick={() => openTopKeys(connection, hotPartition)}
+          >
+            {lagTexts.topKeys}
+          </Button>
+        )}
         {shareGroupStuckRecord !== undefined && (
           <Button
             tone="primary"
@@ -126,11 +151,22 @@ function MainAction({ connection, finding, nextRecord }: MainActionProps) {
     <Button
       tone="primary"
       title={lagTexts.openRecordHint(partitionName(nextRecord))}
-      onClick={() => openRecord(connection, nextRecord)}
+      onClick={() => openNextRecord(connection, nextRecord)}
     >
       {lagTexts.openRecord}
     </Button>
   )
+}
+
+function UpstreamLink({
+  connection,
+  waiting: { topic, upstream },
+}: {
+  readonly connection: string
+  readonly waiting: WaitingGroup
+}) {
+  const about = upstream === undefined ? ({ kind: 'topic', topic } as const) : ({ kind: 'group', group: upstream.group } as const)
+  return <FindingLink connection={connection} about={about} isButton />
 }
 
 const OtherFindings = ({ findings }: { readonly findings: readonly Finding[] }) => (
@@ -151,6 +187,15 @@ const OtherFindings = ({ findings }: { readonly findings: readonly Finding[] }) 
 
 export const openRecord = (connection: string, { topic, partition, offset }: PartitionPosition): void =>
   openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
+
+/** A committed offset is often that of a transaction marker. */
+const openNextRecord = (connection: string, { topic, partition, offset }: PartitionPosition): void =>
+  openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset, orNext: true } })
+
+function openTopKeys(connection: string, { topic, partition, offset }: PartitionPosition): void {
+  const shown = { start: 'offset', offset: String(offset), partitions: [partition] }
+  openWithAction({ kind: 'topic', connection, topic, view: 'messages', shown }, 'show-top-keys')
+}
 
 const formatRecordLabel = (record: PartitionPosition): string =>
   lagTexts.openAt(partitionName(record), formatCount(record.offset))

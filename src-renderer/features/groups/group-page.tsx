@@ -24,6 +24,7 @@ import { useRebalances } from './rebalances-view.tsx'
 import { ResetDialog } from './reset/reset-dialog.tsx'
 import { texts as shareTexts } from './share/texts.ts'
 import { texts } from './texts.ts'
+import { lagRowsField } from './topic-lags.tsx'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useStream } from '../../bridge/use-stream.ts'
 import { noFeed, applyLagItem, type LagFeed } from './lag-feed.ts'
@@ -57,7 +58,9 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const [chosenView, setView] = useTabState(useLinkedField(viewField, rebalanceMs !== undefined))
   const [dialog, setDialog] = useState<DialogName | null>(null)
   const detailCall = useCall('groups.detail', { connection, group, isAbridged: true }, { refreshMs })
-  const needsAllPartitions = chosenView === 'topology' && detailCall.data?.abridged !== undefined
+  const [lagRows] = useTabState(lagRowsField)
+  const showsTopicLags = (chosenView ?? 'lag') === 'lag' && lagRows === 'topics'
+  const needsAllPartitions = (chosenView === 'topology' || showsTopicLags) && detailCall.data?.abridged !== undefined
   const diagnosis = useGroupDiagnosis(connection, group, needsAllPartitions)
   const lagFeed = useLagFeed(connection, group)
   const committedTopics = useCommittedTopics(connection, group, detailCall.data)
@@ -128,7 +131,12 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
           />
         )}
       </Loaded>
-      <ExplanationsBar route={route} findings={diagnosis?.findings} topics={detailCall.data?.summary.topics ?? []} />
+      <ExplanationsBar
+        route={route}
+        findings={diagnosis?.findings}
+        waiting={diagnosis?.waiting}
+        topics={detailCall.data?.summary.topics ?? []}
+      />
       <Dialogs connection={connection} group={group} dialog={dialog} topics={committedTopics} close={() => setDialog(null)} />
     </Page>
   )

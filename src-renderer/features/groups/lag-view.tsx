@@ -14,10 +14,13 @@ import { computePartitionGrowth, type LagFeed } from './lag-feed.ts'
 import { alarmTone } from '../../common/monitoring/group-findings.tsx'
 import { GroupHead } from './group-head.tsx'
 import { MemberCards } from './members-view.tsx'
-import { partitionLagColumns, buildPartitionRows, sharePartitionColumns } from './partition-columns.tsx'
+import { partitionLagColumns, buildPartitionRows, type PartitionRow, sharePartitionColumns } from './partition-columns.tsx'
 import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
 import { formatLag, formatTimeLag } from '../../../src-main/shared/wording/lag-text.ts'
 import { isCaughtUp, knownLagMs, type Lag } from '../../../src-main/contract/lag.ts'
+import { useTabState } from '../../tab-state/tab-state.ts'
+import { Segmented } from '../../widgets/controls/segmented.tsx'
+import { buildTopicRows, lagRowsField, topicLagColumns } from './topic-lags.tsx'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
 
@@ -46,7 +49,6 @@ export function LagView({ connection, detail, feed, past, diagnosis }: LagViewPr
   // The headline links to a record that the group will consume next. For a group without members, that is the one at which it stopped.
   const stoppedAtRecord = findStoppedAtRecord(detail)
   const nextRecord = stoppedAtRecord ?? findNextRecord(detail)
-  const isLongList = rows.length > fittedRowsMax
   return (
     <Scroll>
       <StableHeight>
@@ -56,6 +58,8 @@ export function LagView({ connection, detail, feed, past, diagnosis }: LagViewPr
             group={detail.summary.group}
             verdict={diagnosis.verdict}
             findings={diagnosis.findings}
+            waiting={diagnosis.waiting}
+            unconfirmed={diagnosis.unconfirmed}
             nextRecord={nextRecord}
             isStopped={stoppedAtRecord !== undefined}
           />
@@ -72,22 +76,58 @@ export function LagView({ connection, detail, feed, past, diagnosis }: LagViewPr
           topics={detail.summary.topics}
         />
         <div className={styles.below}>
-          <div className={isLongList ? styles.longList : undefined}>
-            <DataTable
-              name={texts.partitions.name}
-              rowNoun={texts.partitions.rowNoun}
-              rows={rows}
-              columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionLagColumns}
-              rowKey={partitionName}
-              storageKey="group-partitions"
-              isFitted={!isLongList}
-              empty={<EmptyState title={texts.partitions.none}>{texts.partitions.noneHint}</EmptyState>}
-            />
-          </div>
+          <LagTable detail={detail} diagnosis={diagnosis} rows={rows} />
           <MemberCards detail={detail} diagnosis={diagnosis} />
         </div>
       </div>
     </Scroll>
+  )
+}
+
+/** Lists the partitions or, if there are several topics, their sums by topic. */
+function LagTable({
+  detail,
+  diagnosis,
+  rows,
+}: Pick<LagViewProps, 'detail' | 'diagnosis'> & { readonly rows: readonly PartitionRow[] }) {
+  const [chosenRows, setChosenRows] = useTabState(lagRowsField)
+  const topicRows = useMemo(() => buildTopicRows(detail, diagnosis), [detail, diagnosis])
+  const canSum = topicRows.length > 1 || detail.abridged !== undefined
+  const isByTopic = canSum && chosenRows === 'topics'
+  const isLongList = (isByTopic ? topicRows : rows).length > fittedRowsMax
+  const words = texts.partitions
+  const shared = { isFitted: !isLongList, empty: <EmptyState title={words.none}>{words.noneHint}</EmptyState> }
+  return (
+    <div className={styles.chart}>
+      {canSum && (
+        <div className={styles.tools}>
+          <Segmented label={words.rows} value={chosenRows} options={words.rowOptions} onChange={setChosenRows} />
+        </div>
+      )}
+      <div key={String(isByTopic)} className={isLongList ? styles.longList : undefined}>
+        {isByTopic ? (
+          <DataTable
+            {...shared}
+            name={words.topicsName}
+            rowNoun={words.topicNoun}
+            rows={topicRows}
+            columns={topicLagColumns}
+            rowKey={row => row.topic}
+            storageKey="group-topics"
+          />
+        ) : (
+          <DataTable
+            {...shared}
+            name={words.name}
+            rowNoun={words.rowNoun}
+            rows={rows}
+            columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionLagColumns}
+            rowKey={partitionName}
+            storageKey="group-partitions"
+          />
+        )}
+      </div>
+    </div>
   )
 }
 

@@ -194,6 +194,8 @@ export const texts = {
     stoppedAt: (partition: string, offset: string) =>
       `The oldest waiting record is ${partition} @ ${offset}. If a consumer crashed, check that record first.`,
     openAt: (partition: string, offset: string) => `Open ${partition} @ ${offset}`,
+    topKeys: 'Show top keys',
+    topKeysHint: (partition: string) => `The most frequent keys of the records that are waiting in ${partition}`,
     whatToDo: 'What to do:',
     stuckRecords: 'Records that the group is stuck on',
     otherFindings: 'Other findings',
@@ -214,6 +216,13 @@ export const texts = {
 
   partitions: {
     name: 'Group partitions',
+    rows: 'Lag table',
+    rowOptions: [
+      { value: 'partitions', label: 'By partition' },
+      { value: 'topics', label: 'By topic' },
+    ],
+    topicsName: 'Group topics',
+    topicNoun: 'topic',
     rowNoun: 'partition',
     none: 'No partitions',
     noneHint: 'The group has no committed offsets, and its members have no partitions assigned.',

@@ -5,6 +5,7 @@ import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { ShowStats, StatsTarget } from '../../common/records/stats-target.ts'
 import { FieldActionsContext } from '../../common/field-actions.ts'
 import { copyLink } from '../../navigation/copy-link.ts'
+import { usePageAction } from '../../navigation/page-actions.ts'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { Skeleton } from '../../widgets/display/states.tsx'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
@@ -35,6 +36,8 @@ import { viewToUrlState } from './reading/url-state.ts'
 import { useArrivalFocus, useFocusRows } from './use-focus-rows.ts'
 import { toListRoute } from './reading/read-context.ts'
 
+const mostFrequentKeys: StatsTarget = { field: 'key', view: 'top' }
+
 /**
  * The Messages view of a topic or a topic set: the toolbar, and the list of records with its histogram. A side panel shows either the selected record (the
  * inspector) or the statistics of a field.
@@ -63,6 +66,7 @@ function OpenedMessages({ list: listState, changeList, ...props }: MessagesViewP
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
   const isActiveTab = useIsActiveTab()
   const stats = useStatsPanel(messages)
+  usePageAction(toListRoute(props, {}), 'show-top-keys', () => stats.show(mostFrequentKeys))
   const fieldActions = useFieldActions(messages, columns)
   const [viewRef, focusRows] = useFocusRows(messages)
   useArrivalFocus(messages, [viewRef, focusRows])
@@ -139,7 +143,6 @@ function useStatsPanel(messages: Messages) {
     buttonRef.current?.focus()
   }
   const isShown = target !== null && messages.inspected === null
-  const mostFrequentKeys: StatsTarget = { field: 'key', view: 'top' }
   return {
     show,
     isShown,

@@ -21,6 +21,8 @@ export interface Column<Row> {
   readonly spare?: number
   /** The table's filter ignores this column, because its values are known only for rows that have been on screen. */
   readonly isUnfiltered?: boolean
+  /** Lets the filter compare the column with a number, as in `lag>100`. A row matches if its whole range does. */
+  readonly comparison?: { readonly name: string; readonly range: (row: Row) => readonly [min: number, max: number] }
   /** The tooltip of the title. */
   readonly hint?: string
   /** Shown in grey after the title, such as the format of the column. */

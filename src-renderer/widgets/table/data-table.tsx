@@ -111,7 +111,7 @@ function Toolbar<Row>(props: ToolbarProps<Row>) {
   )
 }
 
-function Filter<Row>({ name, rowNoun, rows, filterText, onFilter, matchingRows }: ToolbarProps<Row>) {
+function Filter<Row>({ name, rowNoun, rows, columns, filterText, onFilter, matchingRows }: ToolbarProps<Row>) {
   const box = useRef<HTMLDivElement>(null)
   useCommands({ find: () => box.current?.querySelector('input')?.focus() })
   return (
@@ -120,7 +120,7 @@ function Filter<Row>({ name, rowNoun, rows, filterText, onFilter, matchingRows }
         <TextField
           label={words.filter(name)}
           hideLabel
-          placeholder={words.filterPlaceholder(name)}
+          placeholder={words.filterPlaceholder(name, columns.find(it => it.comparison)?.comparison?.name)}
           value={filterText}
           onChange={onFilter}
           type="search"

@@ -42,11 +42,28 @@ function compare(a: Key, b: Key, { descending }: Sorting): number {
   return typeof a === 'number' ? -1 : 1
 }
 
-/** The rows that contain every word of the text, in any column. Case does not matter. */
+const comparisonPattern = /(?<!\S)([a-z]+)\s*([<>]=?|=)\s*(\d[\d,]*|$)(?!\S)/gi
+
+function satisfies([min, max]: readonly [number, number], operator: string, limit: number): boolean {
+  if (operator === '=') return min === limit && max === limit
+  if (operator.startsWith('>')) return operator === '>' ? min > limit : min >= limit
+  return operator === '<' ? max < limit : max <= limit
+}
+
+/** The rows that satisfy every comparison in the text, and contain each of its other words in any column. Case does not matter. */
 export function filterRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], text: string): readonly Row[] {
-  const words = splitSearch(text)
-  if (words.length === 0) return rows
-  return rows.filter(row => {
+  let candidates = rows
+  const otherText = text.replace(comparisonPattern, (term, name: string, operator: string, digits: string) => {
+    const comparison = columns.find(it => it.comparison?.name === name.toLowerCase())?.comparison
+    if (comparison === undefined) return term
+    const limit = Number(digits.replaceAll(',', ''))
+    // The number may not have been typed yet.
+    if (digits !== '') candidates = candidates.filter(row => satisfies(comparison.range(row), operator, limit))
+    return ''
+  })
+  const words = splitSearch(otherText)
+  if (words.length === 0) return candidates
+  return candidates.filter(row => {
     const rowText = getRowText(row, columns)
     return words.every(word => rowText.includes(word))
   })

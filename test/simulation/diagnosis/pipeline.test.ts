@@ -92,6 +92,8 @@ it('follows transactions to the stopped service, after connecting late, and ends
       expect(waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
       expect(Math.abs(waiting!.sinceMs - stoppedMs)).toBeLessThan(5_000)
       expect(findings).toEqual([])
+      const { observations } = await workbench.call('findings.explain', { connection: workbench.connection, group: 'mailer' })
+      expect(observations?.map(it => it.sentence)).toEqual([expect.stringContaining(verdict.main)])
       const listed = await workbench.call('findings.waiting', { connection: workbench.connection })
       expect(listed.map(it => `${it.group} ${it.upstream?.group}`).sort()).toEqual(['billing enricher', 'mailer enricher'])
 

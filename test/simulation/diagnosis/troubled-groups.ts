@@ -322,6 +322,7 @@ export const troubled: readonly Situation[] = [
         /^jobs-1 has most of the lag of workers\. It has \d+% of the lag, and [ab] consumes it\./,
         45,
       )
+      await stage.says(/It receives [89]\d% of the records\./, 30)
       stage.rates = [2, 2]
       await stage.calm(15)
     },

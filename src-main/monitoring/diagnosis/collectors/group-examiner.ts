@@ -12,6 +12,7 @@ import { examineHistory } from '../groups/examine-history.ts'
 import type { ShareGroupActivity } from '../groups/group-input.ts'
 import { listTrendTotals } from '../groups/trend/lag-trend.ts'
 import { isRebalancing } from '../../../sampling/progress/progress.ts'
+import { createEarlierEndLookup } from './earlier-ends.ts'
 import type { FollowedGroups } from './followed-groups.ts'
 import { type GroupPasts, hasNeverCommitted, hasOldRecords, settlingMs } from './group-pasts.ts'
 import { mayBeStalled } from './possible-stall.ts'
@@ -111,6 +112,7 @@ export class GroupExaminer {
       // Whether real records follow a committed offset, and not only transaction markers.
       hasRecordsFrom: committed => !hasOnlyMarkers(lags.find(committed)) && obstacles.hasRecordsFrom(committed),
       findFirstRecord: obstacles.findFirstRecord,
+      findEarlierEnd: createEarlierEndLookup(sampler, progress.watchedSinceMs, pasts?.findEnds(progress)),
       retentionMs,
       cleanupPolicy: topic => sources.topicDetails.config(topic, 'cleanup.policy'),
     }

@@ -15,6 +15,8 @@ import { getEndOffsetLookup } from '../../past-lag/past-lag.ts'
 import { examinePeriod } from '../../past-lag/rebuild-period.ts'
 import { listOpenStalls, listPastSamples, type OpenStall } from '../../past-lag/replay-progress.ts'
 import type { LagTotal } from '../groups/trend/lag-points.ts'
+import { findLoadStartMs } from '../groups/partition-load.ts'
+import { type PastEnds, selectPastEnds } from './earlier-ends.ts'
 
 /** The other groups are read in later rounds. */
 const backgroundReadsMax = 2
@@ -27,6 +29,7 @@ interface PastRead {
   readonly finished: Promise<void>
   /** Undefined while it is being read, and if its last minutes are unknown. */
   totals?: readonly LagTotal[] | undefined
+  ends?: PastEnds
 }
 
 /** Whether records have been waiting for longer than a healthy group usually needs. `undated` decides for those of unknown age. */
@@ -88,6 +91,10 @@ export class GroupPasts {
     return this.#findRead(progress)?.totals
   }
 
+  findEnds(progress: GroupProgress): PastEnds | undefined {
+    return this.#findRead(progress)?.ends
+  }
+
   #findRead(progress: GroupProgress): PastRead | undefined {
     const read = this.#reads.get(progress)
     return read?.watchedSinceMs === progress.watchedSinceMs ? read : undefined
@@ -120,6 +127,8 @@ export class GroupPasts {
     applyStalls(estimate, stalls)
     applyStalls(progress, certainStalls)
     monitor.sampler.group(group)?.beginWith(estimate)
+    const read = this.#findRead(progress)
+    if (read !== undefined) read.ends = selectPastEnds(checked, findLoadStartMs(listed.lag.now, toMs))
 
     const { samples, omissions } = computeSamples(checked)
     const isRecentlyUnknown = [...past.omissions, ...omissions].some(

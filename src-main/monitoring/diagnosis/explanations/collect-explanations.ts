@@ -7,7 +7,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { resultWithin } from '../../../base/scheduling/time.ts'
 import { isConsumerProtocol } from '../../../contract/lag.ts'
 import type { Explanations } from '../../../contract/views/explanations.ts'
-import type { Diagnosis } from '../../../contract/views/findings.ts'
+import type { Diagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
 import type { StorageForecast } from '../../../contract/views/forecast.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'
 import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
@@ -40,6 +40,7 @@ interface Sources {
   readonly isDiskFull: boolean
   readonly nowMs: () => number
   readonly diagnose: () => Promise<Diagnosis>
+  readonly findWaiting: (group: string) => Promise<WaitingGroup | undefined>
   readonly forecast: (topic: string, partition: number) => Promise<StorageForecast>
 }
 
@@ -75,10 +76,11 @@ export async function collectExplanations(request: ExplanationRequest, sources: 
   const otherTopics = isWholeCluster ? listTopicsByActivity(sampler, clients) : []
   const wantedTopics = request.topic === undefined ? [...groups.flatMap(it => it.topicNames), ...otherTopics] : [request.topic]
   const topicNames = [...new Set(wantedTopics)].filter(it => metadata.topics.has(it))
-  const [logs, [initialRebalanceDelayMs, consumerSessionTimeoutMs], diagnosis] = await Promise.all([
+  const [logs, [initialRebalanceDelayMs, consumerSessionTimeoutMs], diagnosis, waiting] = await Promise.all([
     fetchTopicLogs(topicNames.slice(0, topicsMax), clients, sources),
     groups.some(it => it.observedMembers.length > 0) ? fetchBrokerSettings(monitor) : [],
     isWholeCluster ? undefined : sources.diagnose(),
+    request.group === undefined ? undefined : sources.findWaiting(request.group),
   ])
   const cluster = {
     nowMs: sources.nowMs(),
@@ -92,6 +94,7 @@ export async function collectExplanations(request: ExplanationRequest, sources: 
   const { missing, ...answers } = explainSubjects(request, {
     cluster,
     groups,
+    waiting,
     findings: [...(diagnosis?.findings ?? []), ...(diagnosis?.earlier ?? [])],
     topics: logs.map(it => addTopicActivity(it, clients)),
   })

@@ -8,7 +8,7 @@ import {
   type Observation,
   type ObservationId,
 } from '../../../contract/views/explanations.ts'
-import type { Finding } from '../../../contract/views/findings.ts'
+import type { Finding, WaitingGroup } from '../../../contract/views/findings.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatAgo, plural } from '../../../shared/text/numbers.ts'
 import { modelApplications } from '../../applications/application-model.ts'
@@ -25,7 +25,7 @@ import {
   findSuspectLibrary,
   selectSuspects,
 } from '../suspects/select-suspects.ts'
-import { distinct, formatSeconds, stripBidiControls } from '../wording.ts'
+import { distinct, formatSeconds, joinSentences, stripBidiControls } from '../wording.ts'
 import { type ExplainedGroup, type ExplainedSubjects, type ExplanationRequest, listStableMembers } from './subjects.ts'
 
 /** Nothing that the brokers can see is a symptom for the other two, which remain only for `doctor --ignore`. */
@@ -72,6 +72,7 @@ export function listObservations(
   subjects: ExplainedSubjects,
   explanations: readonly Explanation[],
 ): Observation[] {
+  if (subjects.waiting !== undefined) return [observeWait(subjects.waiting)]
   const observations: Observation[] = []
   for (const statement of listStatements(request, subjects)) {
     const { id, sentence, client, groups, topics, evidence = { library: findSuspectLibrary(client), facts: [] } } = statement
@@ -90,6 +91,18 @@ export function listObservations(
   const rank = ({ questions }: Observation) => everydayQuestions.findIndex(it => questions.includes(it))
   return observations.sort((one, other) => rank(one) - rank(other))
 }
+
+/** The group is healthy, so it has no suspects. */
+const observeWait = ({ group, topic, verdict }: WaitingGroup): Observation => ({
+  id: 'consuming',
+  questions: kinds.consuming.questions,
+  sentence: joinSentences(verdict.main, verdict.rest),
+  library: null,
+  suspects: [],
+  clients: [],
+  groups: [group],
+  topics: [topic],
+})
 
 function listStatements(request: ExplanationRequest, subjects: ExplainedSubjects): SubjectStatement[] {
   if (request.group !== undefined && subjects.groups.length === 0)

@@ -6,7 +6,7 @@ import type { ObservedMember } from '../../../../broker-core/traffic/groups/memb
 import type { OffsetActivity } from '../../../../broker-core/traffic/groups/offsets.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/producing/produced-topics.ts'
 import type { ObservedTopicChange } from '../../../../broker-core/traffic/topic-changes.ts'
-import type { Finding } from '../../../contract/views/findings.ts'
+import type { Finding, WaitingGroup } from '../../../contract/views/findings.ts'
 import type { StorageForecast } from '../../../contract/views/forecast.ts'
 import type { NoticedReset } from '../../../sampling/groups/offset-resets.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
@@ -107,6 +107,8 @@ export interface ExplanationRequest {
 }
 
 export interface ExplainedSubjects {
+  /** Set if the requested group is waiting for a silent topic. */
+  readonly waiting?: WaitingGroup | undefined
   readonly cluster: ExplainedCluster
   readonly groups: readonly ExplainedGroup[]
   readonly topics: readonly ExplainedTopic[]

@@ -55,6 +55,7 @@ export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
     readonly members?: readonly MemberContext[]
     /** The records that are worth inspecting, such as the one that a member is stuck at. */
     readonly records?: readonly PartitionPosition[]
+    readonly hotPartition?: PartitionPosition
   }
 
 /** Dates a finding. The local brokers' observations reach back before the first sample. */
@@ -80,12 +81,17 @@ export function groupDraft({ name: group, partitions }: GroupDiagnosisContext, d
   const noteIfShortened = ({ length }: readonly unknown[], noun: string) =>
     length > listedMax && `Only ${listedMax} of the ${formatCount(length)} ${noun} are listed.`
   // A draft outlives the diagnosis that created it. It omits the members, which would keep the state of their partitions in memory.
-  const { members: _members, records: _records, ...content } = draft
+  const { members: _members, records: _records, hotPartition, ...content } = draft
   return {
     ...content,
     evidence: joinSentences(draft.evidence, noteIfShortened(records, 'partitions'), noteIfShortened(topics, 'topics')),
     topics: topics.slice(0, listedMax),
-    about: records.length === 0 ? { kind: 'group', group } : { kind: 'group', group, records: records.slice(0, listedMax) },
+    about: {
+      kind: 'group',
+      group,
+      ...(records.length > 0 && { records: records.slice(0, listedMax) }),
+      ...(hotPartition && { hotPartition }),
+    },
     clients: distinct(members.map(it => it.member.clientId)),
     groups: [group],
   }

@@ -47,9 +47,16 @@ export interface GroupInput {
   readonly hasRecordsFrom?: (partition: TopicPartition & { readonly offset: number }) => boolean | undefined
   /** The offset of that record. Undefined if unknown. */
   readonly findFirstRecord?: (partition: TopicPartition & { readonly offset: number }) => number | undefined
+  /** The partition's end offset at about this time, or as early as it is known. */
+  readonly findEarlierEnd?: (partition: TopicPartition, sinceMs: number) => EarlierEnd | undefined
   readonly cleanupPolicy?: (topic: string) => string | null | undefined
   /** Undefined if it is unknown, or if the topic keeps its records. */
   readonly retentionMs?: (topic: string) => number | undefined
+}
+
+export interface EarlierEnd {
+  readonly atMs: number
+  readonly offset: number
 }
 
 /** The state of a share group, as reported by the leaders of its partitions. */

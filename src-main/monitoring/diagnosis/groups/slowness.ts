@@ -5,7 +5,9 @@ import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers
 import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './trend/lag-trend.ts'
 import { findHighestLag, type PartitionState, sumWaitingRecords } from './partition-state.ts'
 import type { ContextWithTrend, GroupDiagnosisContext } from './group-context.ts'
-import { describeLag, type GroupDraft, formatRecordRate } from './group-draft.ts'
+import { describeLag, type GroupDraft, formatRecordRate, toPartitionPosition } from './group-draft.ts'
+import { type Load, measureLoad } from './partition-load.ts'
+import { joinSentences } from '../wording.ts'
 
 /** A partition with at least this share of its member's lag is named instead of the member. */
 const dominantPartitionShare = 0.9
@@ -18,7 +20,7 @@ function hasMostOfLag(share: number, count: number): boolean {
 
 const percent = (share: number): string => `${Math.round(share * 100)}%`
 
-type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members'>
+type Slowness = Pick<GroupDraft, 'sentence' | 'evidence' | 'cure' | 'members' | 'hotPartition'>
 
 /** Returns undefined if the group is catching up, or may be. */
 export function explainSlowness(context: ContextWithTrend): Slowness | undefined {
@@ -63,34 +65,57 @@ function describePace(context: ContextWithTrend): Pick<Slowness, 'sentence' | 'e
   }
 }
 
-function findSlowMember(
-  { members, name, waitingRecords }: GroupDiagnosisContext,
-  mostLagging: PartitionState,
-): Slowness | undefined {
+const describeLoad = (load: Load | undefined, records: string): string | undefined =>
+  load && `It receives ${percent(load.share)} of ${records}${load.isHigh ? '' : ', so the load does not explain its lag'}.`
+
+function findSlowMember(context: GroupDiagnosisContext, mostLagging: PartitionState): Slowness | undefined {
+  const { members, name, partitions, waitingRecords } = context
   const slowMember = members.find(it => hasMostOfLag(sumWaitingRecords(it.partitions) / waitingRecords, members.length))
   if (slowMember === undefined) return undefined
   const isCausedByOnePartition = mostLagging.waitingRecords >= sumWaitingRecords(slowMember.partitions) * dominantPartitionShare
   if (isCausedByOnePartition) return undefined
   const laggingPartitionCount = slowMember.partitions.filter(it => it.waitingRecords > 0).length
+  const load = measureLoad(context, slowMember.partitions, partitions, members.filter(it => it.partitions.length > 0).length)
+  const measuredCure = load?.isHigh
+    ? 'Add members, or spread the busy partitions more evenly over them.'
+    : 'This member is slower than the others. Check its host, and what its records take to process.'
   return {
     sentence: `${slowMember.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(sumWaitingRecords(slowMember.partitions) / waitingRecords)} of the lag, on ${plural(laggingPartitionCount, 'partition')}.`,
-    cure: 'Either this member is slower than the others, or its partitions get more records.',
+    evidence: joinSentences(
+      `It has ${percent(sumWaitingRecords(slowMember.partitions) / waitingRecords)} of the lag, on ${plural(laggingPartitionCount, 'partition')}.`,
+      describeLoad(load, 'the records'),
+    ),
+    cure: load === undefined ? 'Either this member is slower than the others, or its partitions get more records.' : measuredCure,
     members: [slowMember],
   }
 }
 
-function findHotPartition(
-  { detail, name, partitions, members, waitingRecords }: GroupDiagnosisContext,
-  mostLagging: PartitionState,
-): Slowness | undefined {
+function findHotPartition(context: GroupDiagnosisContext, mostLagging: PartitionState): Slowness | undefined {
+  const { detail, name, partitions, members, waitingRecords } = context
   if (!hasMostOfLag(mostLagging.waitingRecords / waitingRecords, partitions.length)) return undefined
   const names = consumerNames(detail, mostLagging)
   const consumedBy = names.length === 1 ? `, and ${names[0]} consumes it` : `, and ${plural(names.length, 'member')} consume it`
+  // Keys spread records only within a topic, and the group's idle topics would make any partition look busy.
+  const siblings = partitions.filter(it => it.topic === mostLagging.topic)
+  const hasSiblings = siblings.length > 1
+  const peers = hasSiblings ? siblings : partitions
+  const load = measureLoad(context, [mostLagging], peers, peers.length)
   return {
     sentence: `${mostLagging.name} has most of the lag of ${name}.`,
-    evidence: `It has ${percent(mostLagging.waitingRecords / waitingRecords)} of the lag${names.length === 0 ? '' : consumedBy}.`,
-    cure: 'Either a few keys have most of the records, or its records take longer.',
+    evidence: joinSentences(
+      `It has ${percent(mostLagging.waitingRecords / waitingRecords)} of the lag${names.length === 0 ? '' : consumedBy}.`,
+      describeLoad(load, peers.length < partitions.length ? `the records of ${mostLagging.topic}` : 'the records'),
+    ),
+    cure: choosePartitionCure(load, hasSiblings),
     members: members.filter(it => it.member.memberId === mostLagging.memberId),
+    ...(load?.isHigh && hasSiblings && { hotPartition: toPartitionPosition(mostLagging) }),
   }
+}
+
+function choosePartitionCure(load: Load | undefined, hasSiblings: boolean): string {
+  if (load === undefined) return 'Either a few keys have most of the records, or its records take longer.'
+  if (!load.isHigh) return 'Its records take longer to process, or its member is slower or busier than the others.'
+  return hasSiblings
+    ? 'Check its top keys, and choose a key that spreads the records more evenly.'
+    : 'Add partitions to its topic, so that several members can share the records.'
 }

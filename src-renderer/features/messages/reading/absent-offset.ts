@@ -27,6 +27,9 @@ export function findAbsentOffset(
   const isBeforeLogStart = offset < log.startOffset
   if (isBeforeLogStart) return target
 
+  const acceptsNext = jump.kind === 'record' && jump.record?.orNext === true
+  if (acceptsNext && window.rows.some(row => row.partition === partition && row.offset > offset)) return null
+
   const loadedFrom = window.start[index]
   const loadedUntil = window.end[index]
   const isLoadedFromEarlier = loadedFrom !== undefined && loadedFrom <= offset

@@ -25,7 +25,7 @@ export interface StartChoice {
   /** Maps `timestampMs` and `untilMs` to the relative times that the user typed, such as `-6h`. A saved view stores those texts. */
   readonly typedTimes?: Readonly<Record<number, string>>
   /** The record to jump to, for the kind `record`. */
-  readonly record: { readonly partition: number; readonly offset: number } | null
+  readonly record: { readonly partition: number; readonly offset: number; readonly orNext?: true } | null
 }
 
 /** `urlStart` is the start position in the page's URL, if it has one. */

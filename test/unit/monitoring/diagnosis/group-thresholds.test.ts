@@ -67,6 +67,44 @@ describe('the verdict', () => {
   })
 })
 
+describe('the load of a lagging partition or member', () => {
+  /** Two members have two partitions each. Those that are `slow` consume one record per second, and the others keep up. */
+  function diagnose(rates: number[], slow: number[], { seconds = 40, measuredSinceMs = startMs } = {}) {
+    const partitionsAt = (second: number) =>
+      rates.map((rate, index): Given => {
+        const end = 500 + rate * second
+        return [slow.includes(index) ? second : end, end, index < 2 ? 'a' : 'b']
+      })
+    const findEarlierEnd: GroupInput['findEarlierEnd'] = ({ partition }) => ({
+      atMs: measuredSinceMs,
+      offset: 500 + (rates[partition]! * (measuredSinceMs - startMs)) / 1_000,
+    })
+    return diagnoseGroup({ ...sample(seconds, partitionsAt), findEarlierEnd }).findings[0]!
+  }
+
+  it.each([
+    [[48, 4, 4, 4], [0], /It receives 80% of the records\. Check its top keys/, true],
+    [[9, 9, 9, 9], [0], /It receives 25% of the records, so the load does not explain its lag\. Its records take longer/, false],
+    [[20, 20, 5, 5], [0, 1], /It receives 80% of the records\. Add members/, false],
+    [[9, 9, 9, 9], [0, 1], /It receives 50% of the records, so .* This member is slower/, false],
+  ])('is stated for the rates %j if %j are slow', (rates, slow, text, isLinked) => {
+    const { evidence, cure, about } = diagnose(rates, slow)
+    expect(`${evidence} ${cure}`).toMatch(text)
+    expect('hotPartition' in about).toBe(isLinked)
+  })
+
+  it.each([
+    ['for too short a time', [48, 4, 4, 4], 35_000],
+    ['with too few records', [2, 1, 1, 1], 28_000],
+  ])('is left open if it was measured %s', (_, rates, afterMs) => {
+    expect(diagnose(rates, [0], { measuredSinceMs: startMs + afterMs }).cure).toMatch(/^Either/)
+  })
+
+  it('does not change the key of the finding', () => {
+    expect(diagnose([48, 4, 4, 4], [0], { seconds: 41 }).key).toBe(diagnose([9, 9, 9, 9], [0]).key)
+  })
+})
+
 it.each([
   [3_239_999, 500, false],
   [3_240_000, 500, true],
