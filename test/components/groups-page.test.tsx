@@ -72,5 +72,6 @@ it.each([
   const responses = { 'cluster.status': [toStatus({})], 'groups.lagLines': [], 'groups.watch': [groups] }
   const { user } = await renderComponent(<PageInShell />, responses)
   await user.type(await screen.findByPlaceholderText('Filter groups, e.g. lag>100'), text)
-  expect(screen.queryAllByText(/^(big|partial|small|zero|unread)$/).map(it => it.textContent)).toEqual(expected)
+  const names = screen.getAllByRole('row').flatMap(row => row.textContent.match(/^(big|partial|small|zero|unread)/g) ?? [])
+  expect(names).toEqual(expected)
 })

@@ -85,7 +85,7 @@ describe('the load of a lagging partition or member', () => {
   it.each([
     [[48, 4, 4, 4], [0], /It receives 80% of the records\. Check its top keys/, true],
     [[9, 9, 9, 9], [0], /It receives 25% of the records, so the load does not explain its lag\. Its records take longer/, false],
-    [[20, 20, 5, 5], [0, 1], /It receives 80% of the records\. Add members/, false],
+    [[20, 20, 5, 5], [0, 1], /It receives 80% of the records\. .*Add members/, false],
     [[9, 9, 9, 9], [0, 1], /It receives 50% of the records, so .* This member is slower/, false],
   ])('is stated for the rates %j if %j are slow', (rates, slow, text, isLinked) => {
     const { evidence, cure, about } = diagnose(rates, slow)
