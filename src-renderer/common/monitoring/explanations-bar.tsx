@@ -146,6 +146,7 @@ function Answers({ route, findings = [], waiting, topics, question, call }: Answ
   const isAboutNow = question === 'nothing' || question === 'late'
   // The page's verdict is newer than the observations, which repeat it.
   const lead = isAboutNow ? waiting?.verdict : undefined
+  const isExplained = lead !== undefined && waiting?.upstream?.isLinked === true
   const isOld = (finding: Finding) =>
     isAboutNow && (diagnosis?.asOfMs ?? 0) - (finding.closed?.atMs ?? Infinity) > recentlyClosedMs
   return (
@@ -169,7 +170,7 @@ function Answers({ route, findings = [], waiting, topics, question, call }: Answ
               {unexplained.map(it => (
                 <Suspects key={JSON.stringify([it.id, it.groups, it.topics])} observation={it} />
               ))}
-              {possible.length > 0 && (
+              {possible.length > 0 && !isExplained && (
                 <>
                   <p className="muted">Possible causes:</p>
                   <ExplanationList explanations={possible} />

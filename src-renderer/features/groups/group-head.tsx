@@ -3,8 +3,8 @@
 import type { ReactNode } from 'react'
 import type {
   Finding,
-  GroupDiagnosis,
   PartitionPosition,
+  UnconfirmedFinding,
   Verdict,
   WaitingGroup,
 } from '../../../src-main/contract/views/findings.ts'
@@ -32,13 +32,15 @@ const lagTexts = texts.lag
 const buttonsMax = 4
 const otherFindingsMax = 3
 
-interface GroupHeadProps extends Pick<GroupDiagnosis, 'waiting' | 'unconfirmed'> {
+interface GroupHeadProps {
   readonly connection: string
   readonly group: string
   /** The summary of the group's health: a headline (`main`), the details (`rest`), and the finding that it is based on, if any. */
   readonly verdict: Verdict
   /** Worst first. The verdict already shows the first one, unless the group is waiting. */
   readonly findings: readonly Finding[]
+  readonly waiting?: WaitingGroup | undefined
+  readonly unconfirmed?: UnconfirmedFinding | undefined
   /** The record to link to if no finding names one. */
   readonly nextRecord: PartitionPosition | undefined
   /** The group has no members, and `nextRecord` is its oldest waiting record. */
