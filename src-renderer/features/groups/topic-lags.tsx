@@ -1,6 +1,5 @@
 // The table that sums a group's partitions by topic.
 import * as z from 'zod/mini'
-import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import {
   combineTimeLags,
   isCaughtUp,
@@ -14,6 +13,7 @@ import type { GroupDiagnosis } from '../../../src-main/contract/views/findings.t
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { formatLag, formatTimeLag } from '../../../src-main/shared/wording/lag-text.ts'
+import { groupedBy } from '../../common/grouped-by.ts'
 import { savedField } from '../../tab-state/tab-state.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { texts } from './texts.ts'
