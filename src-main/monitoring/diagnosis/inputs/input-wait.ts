@@ -47,7 +47,7 @@ export function toWaitingGroup({ asOfMs }: GroupDiagnosis, wait: InputWait, time
     `${wait.group} is waiting: ${topic} has received nothing since ${since}.`,
     joinSentences(
       ...describeUpstream(wait),
-      `The last record ${wasSampled ? 'arrived' : 'has a timestamp of'} ${formatSeconds(asOfMs - sinceMs)} ago.`,
+      `The last record of ${topic} ${wasSampled ? 'arrived' : 'has a timestamp of'} ${formatSeconds(asOfMs - sinceMs)} ago.`,
     ),
   )
   return { group: wait.group, topic, sinceMs, verdict, ...findUpstream(wait) }
