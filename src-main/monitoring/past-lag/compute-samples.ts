@@ -18,6 +18,7 @@ import { isInRange } from '../../shared/past-lag.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import type { EndProblem, PartitionPoints, PastPoint } from './end-offsets/check-ends.ts'
 import { type CommitStep, findCommitted } from './commits/group-past.ts'
+import type { Witness } from './commits/witnesses.ts'
 import { rateWindowMinMs, staggerMs } from './moments.ts'
 import { createAgeEstimator, type PastAge } from './past-ages.ts'
 import { type ConsumedLog, clockToleranceMs, type PastLog } from './end-offsets/past-log.ts'
@@ -50,6 +51,8 @@ export interface CheckedPeriod {
   readonly stepMs: number
   readonly moments: readonly number[]
   readonly partitions: readonly PartitionPoints[]
+  /** Read only around the starts of probable stalls. */
+  readonly witnesses?: readonly Witness[]
 }
 
 export function computeSamples(checked: CheckedPeriod) {

@@ -49,6 +49,8 @@ export interface BatchSummary {
   readonly isTransactional: boolean
   /** How many consecutive transaction markers start at the offset. */
   readonly markerCount: number
+  /** When a `read_committed` consumer at the offset could read on, if the response has the transaction markers that tell. */
+  readonly readableMs?: number | undefined
   readonly downloadedBytes: number
 }
 
@@ -194,6 +196,25 @@ function summarizeBatch(batches: readonly FetchedBatch[], offset: number, downlo
     hasGaps: baseOffset > offset || recordCount <= lastOffsetDelta,
     isTransactional: batches.some(it => batchIsTransactional(it.bytes, 0)),
     markerCount: recordsIndex === -1 ? batches.length : recordsIndex,
+    readableMs: findReadableMs(batches, offset),
     downloadedBytes,
   }
+}
+
+/**
+ * A marker has the broker's time. Every transaction up to the first committed record must have ended. That record must lie past the
+ * offset, because some groups commit the last offset that they have consumed.
+ */
+function findReadableMs(batches: readonly FetchedBatch[], offset: number): number | undefined {
+  let readableMs = 0
+  for (const [index, { bytes, header, lastOffset }] of batches.entries()) {
+    if (batchIsControl(bytes, 0) || !batchIsTransactional(bytes, 0)) continue
+    const marker = batches.find(
+      (it, at) => at > index && it.header.producerId === header.producerId && batchIsControl(it.bytes, 0),
+    )
+    if (marker === undefined) return undefined
+    readableMs = Math.max(readableMs, marker.header.maxTimestampMs)
+    if (marker.outcome === 'committed' && lastOffset > offset) return readableMs
+  }
+  return undefined
 }

@@ -21,6 +21,7 @@ import { noteMissingCommits, overlaySampled } from './account.ts'
 import { loadGroupPast, readGroupPast } from './commits/commit-log.ts'
 import { EndOffsetLookup } from './end-offsets/end-offset-lookup.ts'
 import type { GroupPast } from './commits/group-past.ts'
+import { createWitnessSource } from './commits/witnesses.ts'
 import { createLogProbe } from './log-probe.ts'
 import { chooseStepMs, rateWindowMinMs } from './moments.ts'
 import { findStallLeadMs } from './past-stalls.ts'
@@ -244,11 +245,12 @@ async function rebuildStretch(
   const request = { group, fromMs, toMs: Math.min(toMs, Math.floor(rebuiltAtMs)), bytesMax, signal }
   const readNewest = report === undefined ? () => loadGroupPast(monitor, request) : readAhead(readGroupPast(monitor, request))
   const readCommits = (other: TimeRange) => loadGroupPast(monitor, { ...other, group, bytesMax: null, signal })
+  const evidence = { readCommits, sampled, witnessSource: createWitnessSource(monitor, signal) }
   for (;;) {
     const commits = readNewest()
     const [past, { history, omissions, ...found }] = await Promise.all([
       commits,
-      rebuildPeriod(getShared(monitor).lookup, { group, topics, range, period, commits, readCommits, sampled, signal }),
+      rebuildPeriod(getShared(monitor).lookup, { group, topics, range, period, commits, ...evidence, signal }),
     ])
     throwIfCancelled(signal)
     const list = encodePartitionList(history.partitions)

@@ -5,11 +5,13 @@ import type { Stall } from '../../contract/views/groups.ts'
 import type { PastLag, TimeRange } from '../../contract/views/past-lag.ts'
 import { defaultStallThresholdMs, isStall, knownIntervalCommitsMin, recentWaitsMax } from '../../sampling/progress/stall-rule.ts'
 import { isInRange } from '../../shared/past-lag.ts'
-import type { PartitionPoints, PastPoint } from './end-offsets/check-ends.ts'
+import { type PartitionPoints, type PastPoint, usualWaitMaxMs } from './end-offsets/check-ends.ts'
 import type { CommitStep } from './commits/group-past.ts'
+import { findWitnessedMs } from './commits/witnesses.ts'
 import type { CheckedPeriod } from './compute-samples.ts'
+import { rateWindowMinMs } from './moments.ts'
 import { countUsualMarkers, findOldest } from './past-ages.ts'
-import type { ConsumedLog } from './end-offsets/past-log.ts'
+import { type ConsumedLog, clockToleranceMs, type PastLog } from './end-offsets/past-log.ts'
 import { intersectPeriods, unitePeriods } from './periods.ts'
 
 export type PastStalls = Pick<PastLag, 'stalls' | 'possibleStalls'>
@@ -18,6 +20,9 @@ const catchUpCommitsMax = 3
 /** How much of the records expected during a pause the next commits must make up for. */
 const catchUpFraction = 1 / 3
 const stallsMax = 1_000
+/** A proof that covers only the end of a stall would hide the rest of it, so it must come within this part, and within this time. */
+const proofDelayFraction = 1 / 4
+export const proofDelayMaxMs = 60_000
 /** Consecutive stretches end and start on whole seconds. */
 const seamMs = 1_000
 
@@ -26,16 +31,34 @@ export const findStallLeadMs = ({ fromMs, toMs }: TimeRange): number =>
   Math.max(0, defaultStallThresholdMs + 90_000 - (toMs - fromMs))
 
 /** A stall starts when its record had certainly arrived, and ends at the last point that shows it. */
-export function findPastStalls(group: string, { period, partitions }: CheckedPeriod): PastStalls {
+export function findPastStalls(group: string, checked: CheckedPeriod): PastStalls {
+  const stalls = judgeStalls(group, checked)
+  const select = (isPossible: boolean) =>
+    keepNewest(
+      stalls.filter(it => it.isPossible === isPossible).map(it => it.stall),
+      0,
+    )
+  return { stalls: select(false), possibleStalls: select(true) }
+}
+
+export interface JudgedStall {
+  readonly log: PastLog
+  readonly stall: Stall
+  readonly isPossible: boolean
+  /** What could still make it certain. */
+  readonly needs?: 'witness' | 'batch' | undefined
+}
+
+export function judgeStalls(group: string, { period, moments, partitions, witnesses = [] }: CheckedPeriod): JudgedStall[] {
   const markerCounts = countUsualMarkers(partitions)
-  const stalls = partitions.flatMap(consumed => {
+  return partitions.flatMap(consumed => {
     const { log, points } = consumed
     const { steps } = consumed.commits
     const pointsByStep = groupedBy(points, point => findFirstIndex(steps, it => it.atMs > point.atMs) - 1)
     const markerCount = markerCounts.get(log.topic) ?? null
     // A group that stays before a transaction marker looks the same, and `findOldest` already skips that.
     const correction = !markerCount && commitsLastOffset(consumed) ? 1 : 0
-    return [...pointsByStep].flatMap(([index, run]): { stall: Stall; isPossible: boolean }[] => {
+    return [...pointsByStep].flatMap(([index, run]): JudgedStall[] => {
       const step = steps[index]
       const last = run.at(-1) as PastPoint
       if (typeof step?.offset !== 'number') return []
@@ -44,7 +67,7 @@ export function findPastStalls(group: string, { period, partitions }: CheckedPer
         const untilMs = last.end === 'late' ? undefined : findBacklogCommitMs(steps, index)
         if (untilMs === undefined || untilMs <= period.fromMs) return []
         const times = { fromMs: Math.max(step.atMs, period.fromMs), untilMs: Math.min(untilMs, period.toMs) }
-        return [{ stall: { group, topic, partition, offset: step.offset, ...times, isProbable: true }, isPossible: true }]
+        return [{ log, stall: { group, topic, partition, offset: step.offset, ...times, isProbable: true }, isPossible: true }]
       }
       const oldest = findOldest(log, { ...last, committed: step.offset + correction }, markerCount)
       if (typeof oldest !== 'object' || last.atMs <= period.fromMs) return []
@@ -52,21 +75,27 @@ export function findPastStalls(group: string, { period, partitions }: CheckedPer
       const batch = log.batches.get(step.offset)
       const isDated = batch?.markerCount === 0 && isInRange(oldest, batch.maxTimestampMs)
       const fromMs = Math.max(knownSinceMs, isDated ? batch.maxTimestampMs : oldest.toMs)
-      if (!isStall(last.atMs - fromMs, listUsualWaitsMs(consumed, index))) return []
+      const usualWaitsMs = listUsualWaitsMs(consumed, index)
+      if (!isStall(last.atMs - fromMs, usualWaitsMs)) return []
       const stall = { group, topic, partition, offset: step.offset, fromMs: Math.max(fromMs, period.fromMs), untilMs: last.atMs }
       // An open transaction hides appended records from the group. After a rewind, an earlier commit proves that it could read them.
       if ((log.settings?.hasLogAppendTime && markerCount === 0) || last.reached > step.offset)
-        return [{ stall, isPossible: false }]
+        return [{ log, stall, isPossible: false }]
+
+      // A witness may be `read_uncommitted`, so in transactions only the markers count. A reset may have passed an open transaction.
+      const isPlain = markerCount === 0 || (batch?.isTransactional === false && !step.isReset)
+      const provenMs = isPlain
+        ? Math.min(...witnesses.map(it => findWitnessedMs(it, log, stall.offset + correction)))
+        : ((step.isReset ? undefined : batch?.readableMs) ?? Infinity)
+      const delayMs = provenMs - Math.max(fromMs, (moments[0] ?? 0) + rateWindowMinMs)
+      const delayMaxMs = Math.min(proofDelayMaxMs, Math.max(usualWaitMaxMs, (last.atMs - fromMs) * proofDelayFraction))
+      if (delayMs <= delayMaxMs && isStall(last.atMs - Math.max(fromMs, provenMs), usualWaitsMs))
+        return [{ log, stall: delayMs > clockToleranceMs ? { ...stall, fromMs: provenMs } : stall, isPossible: false }]
       const isInPlace = (step.repeatedAtMs?.at(-1) ?? -Infinity) > (fromMs + last.atMs) / 2
-      return [{ stall: { ...stall, isProbable: true }, isPossible: isInPlace }]
+      const needs = isPlain ? 'witness' : batch === undefined ? 'batch' : undefined
+      return [{ log, stall: { ...stall, isProbable: true }, isPossible: isInPlace, needs }]
     })
   })
-  const select = (isPossible: boolean) =>
-    keepNewest(
-      stalls.filter(it => it.isPossible === isPossible).map(it => it.stall),
-      0,
-    )
-  return { stalls: select(false), possibleStalls: select(true) }
 }
 
 /** Without end offsets, a pause shows a backlog if the next commits make up for it, at the rate before it. Returns when it ended. */

@@ -9,6 +9,7 @@ import { createUnmonitoredPollingClient } from '../../sampling/polling/polling-c
 import { isInRange } from '../../shared/past-lag.ts'
 import { noteMissingCommits } from './account.ts'
 import { loadGroupPast } from './commits/commit-log.ts'
+import { createWitnessSource } from './commits/witnesses.ts'
 import { EndOffsetLookup } from './end-offsets/end-offset-lookup.ts'
 import { createLogProbe } from './log-probe.ts'
 import { findStallLeadMs } from './past-stalls.ts'
@@ -53,6 +54,7 @@ export async function rebuildHistory(
     commits,
     readCommits: other => loadGroupPast(source, { ...other, group, bytesMax: null, signal }),
     sampled,
+    witnessSource: createWitnessSource(source, signal),
     signal,
   })
   const events = past.events.filter(it => isInRange(request, it.atMs))

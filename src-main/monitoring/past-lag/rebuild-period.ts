@@ -1,6 +1,6 @@
 // Rebuilds a group's lag in one period. The other files decide what to look up and what it means; this one has the order of the requests.
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import type { LagHistory } from '../../contract/views/groups.ts'
+import type { LagHistory, Stall } from '../../contract/views/groups.ts'
 import type { PastLag, PastOmission, TimeRange } from '../../contract/views/past-lag.ts'
 import { isInRange } from '../../shared/past-lag.ts'
 import { formatCount, formatDuration } from '../../shared/text/numbers.ts'
@@ -28,12 +28,13 @@ import {
 } from './end-offsets/doubts.ts'
 import type { EndOffsetLookup } from './end-offsets/end-offset-lookup.ts'
 import { findCommitted, type GroupPast, type PartitionPast } from './commits/group-past.ts'
+import type { Witness, WitnessSource } from './commits/witnesses.ts'
 import { chooseStepMs, listGridMoments, listPeakMoments, rebuiltPartitionsMax, sortMoments } from './moments.ts'
 import { createAgeEstimator } from './past-ages.ts'
 import { type ConsumedLog, clockToleranceMs, PastLog, type TimeQuery } from './end-offsets/past-log.ts'
 import { listSkips, markSkips } from './past-skips.ts'
-import { findPastStalls, type PastStalls } from './past-stalls.ts'
-import { intersectPeriods } from './periods.ts'
+import { findPastStalls, type JudgedStall, judgeStalls, type PastStalls, proofDelayMaxMs } from './past-stalls.ts'
+import { intersectPeriods, widenPeriod } from './periods.ts'
 
 export interface PeriodRequest {
   readonly group: string
@@ -47,6 +48,8 @@ export interface PeriodRequest {
   readonly readCommits: (range: TimeRange) => Promise<GroupPast | undefined>
   /** Evidence for or against the timestamps. */
   readonly sampled: LagHistory
+  /** Without it, no proof of stalls is searched for. */
+  readonly witnessSource?: WitnessSource
   readonly signal: AbortSignal
 }
 
@@ -59,6 +62,9 @@ export interface RebuiltPeriod extends PastStalls, Pick<PastLag, 'activity' | 's
 /** An age that these limits leave imprecise is a lower bound. */
 const ageRoundsMax = 8
 const ageLookupsMax = 10_000
+/** Witnesses are read for this many incidents of a period, the longest first. */
+const incidentsMax = 3
+const witnessesPerIncidentMax = 3
 
 /** Throws only if it is cancelled, or if `commits` is rejected. */
 export async function rebuildPeriod(lookup: EndOffsetLookup, request: PeriodRequest): Promise<RebuiltPeriod> {
@@ -127,7 +133,38 @@ export async function examinePeriod(lookup: EndOffsetLookup, request: PeriodRequ
   const checked = { ...unchecked, partitions: checkEnds(withSkips, moments, doubts.flat()) }
   // Transaction markers and discarded points change which record is the oldest.
   await refineAges(lookup, checked, signal)
-  return checked
+  // The group's own commits get the download budget first.
+  return past?.isDone ? await gatherProof(lookup, checked, request) : checked
+}
+
+/** Sends no request unless a stall is probable. */
+async function gatherProof(lookup: EndOffsetLookup, checked: CheckedPeriod, request: PeriodRequest): Promise<CheckedPeriod> {
+  const { group, witnessSource, signal } = request
+  if (witnessSource === undefined) return checked
+  const witnesses: Witness[] = []
+  const listUnproven = (needs: JudgedStall['needs']) =>
+    judgeStalls(group, { ...checked, witnesses })
+      .filter(it => it.needs === needs)
+      .sort(({ stall: a }, { stall: b }) => b.untilMs - b.fromMs - (a.untilMs - a.fromMs))
+  await lookup.readBatches(
+    listUnproven('batch').map(({ log, stall }) => ({ log, offset: stall.offset })),
+    signal,
+  )
+
+  const examined: Stall[] = []
+  const isSameIncident = (a: Stall, b: Stall) => a.topic === b.topic && Math.abs(a.fromMs - b.fromMs) <= proofDelayMaxMs / 2
+  const listStalls = () => listUnproven('witness').map(it => it.stall)
+  while (examined.length < incidentsMax) {
+    const longest = listStalls().find(stall => !examined.some(it => isSameIncident(it, stall)))
+    if (longest === undefined) break
+    examined.push(longest)
+    const listOpen = () => listStalls().filter(it => isSameIncident(it, longest))
+    const others = (await witnessSource.list(listOpen())).filter(it => it !== group)
+    const range = widenPeriod({ fromMs: longest.fromMs, toMs: longest.fromMs }, proofDelayMaxMs)
+    for (const other of others.slice(0, witnessesPerIncidentMax))
+      if (listOpen().length > 0) witnesses.push(await witnessSource.read(other, range))
+  }
+  return { ...checked, witnesses }
 }
 
 const listQueries = (logs: readonly PastLog[], moments: readonly number[]): TimeQuery[] =>

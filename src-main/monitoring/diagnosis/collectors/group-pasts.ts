@@ -10,6 +10,7 @@ import { GroupProgress } from '../../../sampling/progress/progress.ts'
 import { knownIntervalCommitsMin } from '../../../sampling/progress/stall-rule.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { loadGroupPast } from '../../past-lag/commits/commit-log.ts'
+import { createWitnessSource } from '../../past-lag/commits/witnesses.ts'
 import { computeSamples } from '../../past-lag/compute-samples.ts'
 import { getEndOffsetLookup } from '../../past-lag/past-lag.ts'
 import { examinePeriod } from '../../past-lag/rebuild-period.ts'
@@ -113,7 +114,8 @@ export class GroupPasts {
     if (!past.partitions.some(it => it.steps.some(step => typeof step.offset === 'number'))) return undefined
     const sampled = monitor.sampler.group(group)?.history ?? { group, partitions: [], samples: [], restartsAtMs: [] }
     const request = { group, topics, range: period, period, commits: Promise.resolve(past), readCommits, sampled, signal }
-    const checked = await examinePeriod(getEndOffsetLookup(monitor), request)
+    const witnessSource = createWitnessSource(monitor, signal)
+    const checked = await examinePeriod(getEndOffsetLookup(monitor), { ...request, witnessSource })
 
     const estimate = new GroupProgress()
     const yieldIfBusy = createTimeSlicer(monitor.client.env)

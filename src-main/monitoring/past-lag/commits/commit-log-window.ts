@@ -20,6 +20,8 @@ export interface GroupPastRequest extends TimeRange {
   readonly group: string
   /** Timestamps do not vouch for a deleted offset then: in a topic that was refilled with old records, a reset would skip some. */
   readonly isForReset?: true
+  /** Reads nothing around the period, so the offsets before its first commits stay unknown. */
+  readonly isPeriodOnly?: true
   /** How much the user has agreed to download beyond the connection's budget. */
   readonly bytesMax: number | null
   readonly signal: AbortSignal

@@ -114,7 +114,7 @@ class GroupPastReader {
     ])
     this.#window = window
     yield* this.#readPeriod(window)
-    yield* this.#readAround(window)
+    if (!this.#request.isPeriodOnly) yield* this.#readAround(window)
     return this.#checkPartition(window) === 'wrong' ? hidden : undefined
   }
 

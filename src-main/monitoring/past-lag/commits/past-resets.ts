@@ -43,7 +43,7 @@ export class PastResets {
 }
 
 /** More changes than this while a group is empty come from a consumer that assigns its own partitions. */
-const resetsInARowMax = 3
+export const resetsInARowMax = 3
 
 /** Marks and returns the commits that were made while the group had no members. */
 function markOutsideCommits(steps: readonly Step[], emptyPeriods: readonly TimeRange[]): Set<Step> {

@@ -287,6 +287,13 @@ describe('how certain a stall is', () => {
   })
 })
 
+it('searches for witnesses only if a stall is probable', async () => {
+  const settings = { isCompacted: false, hasLogAppendTime: true }
+  const models = [healthy, stalled].flatMap(it => [createModel(produce(), it), createModel(produce(), it, { settings })])
+  for (const model of models) await model.rebuild()
+  expect(models.map(it => it.witnessSearchCount)).toEqual([0, 0, 1, 0])
+})
+
 it('finds a stall soon after another', async () => {
   const commitTimes = stalled.filter(time => time < 345 || time > 400)
   expect((await createModel(produce(), commitTimes).rebuild()).stalls).toHaveLength(2)

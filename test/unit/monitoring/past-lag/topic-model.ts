@@ -38,6 +38,7 @@ export class TopicModel {
   hasCommits = true
   sampledAt: number[] = []
   lookupCount = 0
+  witnessSearchCount = 0
   readonly #lookup = new EndOffsetLookup(this.#createProbe())
 
   /** At each of `commitTimes`, the group commits all records that have been appended. */
@@ -64,7 +65,12 @@ export class TopicModel {
     const period = { fromMs: toMs(0), toMs: toMs(until) }
     const range = { ...period, fromMs: toMs(until - shownSeconds) }
     const request = { ...this.#describe(), range, period, commits: this.#readCommits(toMs(until + 30)) }
-    const { history, omissions, ...found } = await rebuildPeriod(this.#lookup, request)
+    const list = async () => {
+      this.witnessSearchCount += 1
+      return []
+    }
+    const witnessSource = { list, read: () => Promise.reject(new Error('no group was listed')) }
+    const { history, omissions, ...found } = await rebuildPeriod(this.#lookup, { ...request, witnessSource })
     const { samples } = history
     return {
       samples,
