@@ -21,6 +21,8 @@ interface Incident {
   /** What the group audit commits during the trouble. It is `read_uncommitted`. */
   readonly witness: 'the end' | 'nothing' | 'a reset' | 'the end, from halfway'
   readonly isOngoing?: true
+  /** billing leaves its group. */
+  readonly isOutage?: true
 }
 
 interface Outcome {
@@ -30,7 +32,7 @@ interface Outcome {
   readonly startMs: number
 }
 
-async function simulateIncident({ producer: mode, witness, isOngoing }: Incident): Promise<Outcome> {
+async function simulateIncident({ producer: mode, witness, isOngoing, isOutage }: Incident): Promise<Outcome> {
   let outcome: Outcome | undefined
   await simulate({ brokers: 1, holdTime: waitForRealWork, properties }, async ({ cluster, sleep, env: base }) => {
     const env = { ...base, clock: cluster.running(1)!.node.env.clock }
@@ -57,16 +59,18 @@ async function simulateIncident({ producer: mode, witness, isOngoing }: Incident
       if (tick === troubleFrom) startMs = env.clock.nowMs()
       unsentMs.push(Math.floor(env.clock.nowMs()))
       if (isTransactional && !isOpen) producer.beginTransaction()
-      for (const timestampMs of isTrouble && mode === 'late' ? [] : unsentMs.splice(0))
-        end = (await producer.send({ topic, key: null, value: new Uint8Array(1), timestampMs })).offset + 1
+      for (const timestamp of isTrouble && mode === 'late' ? [] : unsentMs.splice(0))
+        end = (await producer.send({ topic, key: null, value: new Uint8Array(1), timestamp })).offset + 1
       isOpen = isTrouble && mode === 'open transaction'
       if (isTransactional && !isOpen)
         await (isTrouble && mode === 'aborting' ? producer.abortTransaction() : producer.commitTransaction())
+      if (isOutage && tick === troubleFrom) await billing.close()
       if (!isTrouble) await billing.commitSync(toOffsets(end))
       const commitsEnd =
         witness === 'the end' || (witness === 'the end, from halfway' && tick >= (troubleFrom + troubleUntil) / 2)
       if (witness === 'a reset' && tick === troubleFrom) {
         await audit.close()
+        await sleep(100)
         await alterGroupOffsets(client, 'audit', toOffsets(end + 2))
       }
       if (tick < troubleFrom || (witness !== 'a reset' && (!isTrouble || commitsEnd))) await audit.commitSync(toOffsets(end))
@@ -87,6 +91,7 @@ async function simulateIncident({ producer: mode, witness, isOngoing }: Incident
 
 it.for<[string, Incident]>([
   ['another group consumed the records on time', { producer: 'punctual', witness: 'the end' }],
+  ['it was down while another group consumed', { producer: 'punctual', witness: 'the end', isOngoing: true, isOutage: true }],
   ['their transaction was committed on time', { producer: 'transactional', witness: 'nothing' }],
 ])('is certain of a stall if %s', async ([, incident]) => {
   const { stalls, startMs } = await simulateIncident(incident)
