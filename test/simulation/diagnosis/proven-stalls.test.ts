@@ -28,7 +28,8 @@ interface Incident {
 interface Outcome {
   /** Of the account without an app, and with one. */
   readonly stalls: readonly (readonly Stall[])[]
-  readonly verdict: string | undefined
+  readonly verdict: string
+  readonly findingCount: number
   readonly startMs: number
 }
 
@@ -81,8 +82,13 @@ async function simulateIncident({ producer: mode, witness, isOngoing, isOutage }
     await playWithWorkbench(cluster.bootstrap, env, async ({ call, connection }) => {
       const account = await call('groups.pastLag', { connection, ...request })
       const diagnose = () => call('findings.group', { connection, group: 'billing' })
-      if (isOngoing) for (let poll = 0; poll < 2; poll++) await diagnose().then(() => sleep(tickMs))
-      outcome = { stalls: [stalls, account.stalls], verdict: (await diagnose())?.verdict.main, startMs }
+      for (let poll = 0; isOngoing && poll < 2; poll++) {
+        await diagnose()
+        await producer.send({ topic, key: null, value: new Uint8Array(1) })
+        await sleep(tickMs)
+      }
+      const { verdict, findings } = (await diagnose())!
+      outcome = { stalls: [stalls, account.stalls], verdict: verdict.main, findingCount: findings.length, startMs }
     })
     await Promise.all([billing.close(), audit.close()])
   })
@@ -111,9 +117,12 @@ it.for<[string, Incident]>([
   expect(stalls.map(found => found.map(it => it.isProbable))).toEqual([[true], [true]])
 })
 
-it.for<[Incident['witness'], RegExp]>([
-  ['the end', /^billing is stuck/],
-  ['nothing', /^Unconfirmed: billing is stuck/],
-])('judges an ongoing stall on connecting, if another group has committed %s', async ([witness, expected]) => {
-  expect((await simulateIncident({ producer: 'punctual', witness, isOngoing: true })).verdict).toMatch(expected)
+it.for<[string, Omit<Incident, 'producer'>, RegExp]>([
+  ['a proven stall', { witness: 'the end' }, /^billing is stuck/],
+  ['an unproven stall', { witness: 'nothing' }, /^Unconfirmed: billing is stuck/],
+  ['a proven outage', { witness: 'the end', isOutage: true }, /^billing has no consumers, but records keep arriving/],
+  ['an unproven outage', { witness: 'nothing', isOutage: true }, /^Unconfirmed: billing has no consumers/],
+])('judges %s on connecting', async ([, incident, expected]) => {
+  const { verdict, findingCount } = await simulateIncident({ ...incident, producer: 'punctual', isOngoing: true })
+  expect([verdict, findingCount]).toEqual([expect.stringMatching(expected), incident.witness === 'the end' ? 1 : 0])
 })

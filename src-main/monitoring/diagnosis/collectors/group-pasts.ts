@@ -128,6 +128,9 @@ export class GroupPasts {
     const certainStalls = stalls.filter(it => it.isProbable !== true)
     applyStalls(estimate, stalls)
     applyStalls(progress, certainStalls)
+    // An outage counts from when the last member left.
+    for (const stall of certainStalls.filter(it => isEmpty && it.members === 'changed'))
+      progress.dateWait(stall, Math.max(stall.fromMs, past.events.at(-1)?.atMs ?? 0))
     monitor.sampler.group(group)?.beginWith(estimate)
     const read = this.#findRead(progress)
     if (read !== undefined) read.ends = selectPastEnds(checked, findLoadStartMs(listed.lag.now, toMs))
