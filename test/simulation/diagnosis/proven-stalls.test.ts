@@ -82,7 +82,7 @@ async function simulateIncident({ producer: mode, witness, isOngoing, isOutage }
     await playWithWorkbench(cluster.bootstrap, env, async ({ call, connection }) => {
       const account = await call('groups.pastLag', { connection, ...request })
       const diagnose = () => call('findings.group', { connection, group: 'billing' })
-      for (let poll = 0; isOngoing && poll < 2; poll++) {
+      for (let poll = 0; poll < (isOngoing ? 2 : 0); poll++) {
         await diagnose()
         await producer.send({ topic, key: null, value: new Uint8Array(1) })
         await sleep(tickMs)
