@@ -9,7 +9,7 @@ import { greatestValue, type ChartMark, type ChartSeries, type ChartSpan, type T
 import { valueTicks, type ValueUnit } from './ticks.ts'
 import { useWidth } from '../widgets/layout/use-width.ts'
 import styles from './charts.module.css'
-import { ChartLines } from './chart-lines.tsx'
+import { ChartLines, CutLinesNote } from './chart-lines.tsx'
 import { ChartTip } from './chart-tip.tsx'
 import { useChartGestures } from './use-chart-gestures.ts'
 
@@ -26,6 +26,8 @@ export interface TimeChartProps {
   /** Whether the values on the axis are round numbers or round durations. */
   readonly unit?: ValueUnit
   readonly heightPx?: number
+  /** The value that the axis must reach. Lines above the axis are cut, and named. Default: the greatest value. */
+  readonly scaleTo?: number | undefined
   /** Events such as rebalances, which are shown in a row below the plot. */
   readonly marks?: readonly ChartMark[]
   /** Shown as labelled bars above the plot. Where they overlap, the first is on top. */
@@ -127,8 +129,8 @@ function SpanBar({ span, range, plotPx }: { readonly span: ChartSpan; readonly r
 }
 
 /** Returns the value at the plot's upper edge, and the space below the plot. */
-function computeScale({ series, range, unit, marks, hasTimes = true }: TimeChartProps) {
-  const greatest = Math.max(0, ...series.map(({ points }) => greatestValue(points, range)))
+function computeScale({ series, range, unit, marks, scaleTo, hasTimes = true }: TimeChartProps) {
+  const greatest = scaleTo ?? Math.max(0, ...series.map(({ points }) => greatestValue(points, range)))
   // A chart that is given a list of marks reserves their row, even while the list is empty.
   const belowPx = (marks === undefined ? 0 : markRowHeightPx) + (hasTimes ? timeLabelsHeightPx : marginBottomPx)
   return { top: valueTicks(greatest, unit).at(-1) ?? 1, belowPx }
@@ -207,6 +209,9 @@ const Drawing = memo(function Drawing(props: DrawingProps) {
       />
       {hiddenLine}
       <ChartLines series={series} rows={rows} top={top} plot={plot} />
+      {props.scaleTo !== undefined && (
+        <CutLinesNote series={series} range={range} top={top} formatValue={formatValue} widthPx={plotPx} />
+      )}
       {marks.length > 0 && <MarkRow marks={marks} range={range} plot={plot} />}
       {hasTimes && <TimeTicks range={range} timeZone={timeZone} plot={plot} y={heightPx - 5} />}
     </ComposedChart>

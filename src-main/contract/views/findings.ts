@@ -97,6 +97,8 @@ export interface WaitingGroup {
   readonly verdict: Verdict
   /** The furthest stage upstream that is known. Without `isLinked`, it has only stopped at the same time, and may be unrelated. */
   readonly upstream?: { readonly group: string; readonly isLinked: boolean }
+  /** How many stages upstream are waiting too. Absent if none is known to. */
+  readonly depth?: number
 }
 
 interface FixSnippet {

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react'
 import type { CommitPeriod } from '../../../src-main/contract/views/past-lag.ts'
 import { commitKindNames, describeCommitPeriod, describeSkips } from '../../../src-main/shared/wording/past-lag-text.ts'
 import type { TimeRange } from '../../charts/series.ts'
@@ -13,8 +14,13 @@ interface PastProps {
   readonly range: TimeRange
 }
 
+interface CommitStripProps extends PastProps {
+  /** Labels the rows, on a page that has several groups. */
+  readonly renderLabel?: (group: string) => ReactNode
+}
+
 /** A row for each group on the chart's time axis, which shows what its commits did. */
-export function CommitStrip({ pasts, range }: PastProps) {
+export function CommitStrip({ pasts, range, renderLabel }: CommitStripProps) {
   const rows = pasts.map(past => ({ ...past, periods: listStripPeriods(past, range) })).filter(it => it.periods.length > 0)
   if (rows.length === 0) return null
   const kinds = (Object.keys(commitKindNames) as CommitPeriod['kind'][]).filter(kind =>
@@ -25,7 +31,7 @@ export function CommitStrip({ pasts, range }: PastProps) {
     <div className={styles.strip} style={{ marginRight: axisPx }}>
       {rows.map(({ group, stalls, periods }) => (
         <div key={group} role="group" aria-label={texts.lag.commitsOf(group)}>
-          {pasts.length > 1 && <div className={styles.name}>{group}</div>}
+          {renderLabel !== undefined && <div className={styles.name}>{renderLabel(group)}</div>}
           <div className={styles.row}>
             {periods.map(({ shown, events, ...period }) => (
               <span

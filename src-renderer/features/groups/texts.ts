@@ -117,6 +117,10 @@ export const texts = {
     totalNotRebuilt: 'Total is drawn only where it was sampled.',
     unlisted: (count: number) => `${plural(count, 'more group')} on the Groups page`,
     deleted: 'deleted',
+    waitingFor: (group: string) => `waiting for ${group}`,
+    waitingForInput: 'waiting for input',
+    fullScale: 'Show full scale',
+    scaleFor: (group: string) => `Scale for ${group}`,
     byFetch: {
       title: 'Consumers without commits: lag by fetch position',
       hint: 'The records that have not been fetched yet. An application may have processed fewer than it has fetched.',

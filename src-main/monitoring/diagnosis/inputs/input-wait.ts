@@ -50,8 +50,12 @@ export function toWaitingGroup({ asOfMs }: GroupDiagnosis, wait: InputWait, time
       `The last record of ${topic} ${wasSampled ? 'arrived' : 'has a timestamp of'} ${formatSeconds(asOfMs - sinceMs)} ago.`,
     ),
   )
-  return { group: wait.group, topic, sinceMs, verdict, ...findUpstream(wait) }
+  const depth = countWaitingStages(wait)
+  return { group: wait.group, topic, sinceMs, verdict, ...findUpstream(wait), ...(depth > 0 && { depth }) }
 }
+
+const countWaitingStages = ({ producer }: InputWait): number =>
+  producer?.wait === undefined ? 0 : 1 + countWaitingStages(producer.wait)
 
 export function withInputWait(diagnosis: GroupDiagnosis, wait: InputWait, timeZone: string): GroupDiagnosis {
   const waiting = toWaitingGroup(diagnosis, wait, timeZone)

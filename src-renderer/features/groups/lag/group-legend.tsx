@@ -1,11 +1,10 @@
 import type { ReactNode } from 'react'
+import type { WaitingGroup } from '../../../../src-main/contract/views/findings.ts'
 import type { DiagnosedGroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { ChartPoint, ChartSeries, TimeRange } from '../../../charts/series.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
 import { GroupTone } from '../../../common/monitoring/group-findings.tsx'
-import { useTabRange } from '../../../common/time/shown-range.ts'
 import { PageLink } from '../../../navigation/page-link.tsx'
-import { withRange } from '../../../navigation/route-range.ts'
 import { unknownText } from '../../../../src-main/shared/text/numbers.ts'
 import { formatLag } from '../../../../src-main/shared/wording/lag-text.ts'
 import type { Lag } from '../../../../src-main/contract/lag.ts'
@@ -13,7 +12,7 @@ import { shortenNames } from '../../../widgets/display/cut-name.ts'
 import { formatTopics } from '../lag-text.ts'
 import { texts } from '../texts.ts'
 import { useWidth } from '../../../widgets/layout/use-width.ts'
-import { useLegendOrder } from './legend-order.ts'
+import { GroupLink, WaitingNote } from './group-label.tsx'
 import type { LagLine } from './use-lag-lines.ts'
 import styles from './lag.module.css'
 
@@ -26,11 +25,12 @@ const idCharsMin = 24
 
 interface GroupLegendProps {
   readonly connection: string
-  /** The lag over time, for each group that the legend lists. */
+  /** The lag over time, for each group that the legend lists, in its order. */
   readonly lines: readonly LagLine[]
   readonly range: TimeRange
   /** The current state of the groups, including those without a line. */
   readonly groups: readonly DiagnosedGroupSummary[]
+  readonly waiting: ReadonlyMap<string, WaitingGroup>
   /** The groups that still have a line, but no longer exist. */
   readonly deleted: ReadonlySet<string>
   /** The color of each group whose line is shown. A hidden group has no entry. */
@@ -47,13 +47,6 @@ interface GroupLegendProps {
 /** The chart legend: a checkbox and the current lag for the total and for each group. */
 export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted: deletedGroups, colours, total } = props
-  const [tabRange] = useTabRange()
-  const toGroupRoute = (group: string) => withRange({ kind: 'group', connection, group }, tabRange)
-  const orderedGroups = useLegendOrder(lines, range)
-  const compareDeletedLast = (a: LagLine, b: LagLine) => Number(deletedGroups.has(a.group)) - Number(deletedGroups.has(b.group))
-  const sortedLines = lines.toSorted(
-    (a, b) => compareDeletedLast(a, b) || orderedGroups.indexOf(a.group) - orderedGroups.indexOf(b.group),
-  )
   const groupsWithLine = new Set(lines.map(it => it.group))
   const [legendRef, widthPx] = useWidth()
   const idCharsMax = Math.max(idCharsMin, idLinesMax * Math.floor((widthPx - besideIdPx) / characterPx))
@@ -80,7 +73,7 @@ export function GroupLegend(props: GroupLegendProps) {
           {total.name}
         </LegendEntry>
       )}
-      {sortedLines.map(({ group, records: lagPoints }) => {
+      {lines.map(({ group, records: lagPoints }) => {
         const name = group === '' ? texts.groups.emptyId : group
         const label = <GroupId name={name} short={shortIds.get(name) ?? name} />
         const summary = summaries.get(group)
@@ -89,6 +82,7 @@ export function GroupLegend(props: GroupLegendProps) {
             key={group}
             name={name}
             note={deletedGroups.has(group) ? pageTexts.deleted : formatTopics(summary?.topics ?? [])}
+            wait={props.waiting.get(group)}
             lag={
               <GroupTone connection={connection} group={group}>
                 {summary === undefined ? unknownText : formatLag(summary.lag)}
@@ -99,7 +93,13 @@ export function GroupLegend(props: GroupLegendProps) {
             colour={colours.get(group)}
             onToggle={() => props.onToggle(group)}
           >
-            {deletedGroups.has(group) ? label : <PageLink route={toGroupRoute(group)}>{label}</PageLink>}
+            {deletedGroups.has(group) ? (
+              label
+            ) : (
+              <GroupLink connection={connection} group={group}>
+                {label}
+              </GroupLink>
+            )}
           </LegendEntry>
         )
       })}
@@ -129,6 +129,8 @@ const GroupId = ({ name, short }: { readonly name: string; readonly short: strin
 interface LegendEntryProps {
   readonly name: string
   readonly note: string
+  /** Replaces the note. */
+  readonly wait?: WaitingGroup | undefined
   readonly lag: ReactNode
   readonly points: readonly ChartPoint[]
   readonly range: TimeRange
@@ -138,7 +140,7 @@ interface LegendEntryProps {
   readonly children: ReactNode
 }
 
-const LegendEntry = ({ name, note, lag, points, range, colour, onToggle, children }: LegendEntryProps) => (
+const LegendEntry = ({ name, note, wait, lag, points, range, colour, onToggle, children }: LegendEntryProps) => (
   <div className={styles.tick}>
     <input
       type="checkbox"
@@ -151,9 +153,13 @@ const LegendEntry = ({ name, note, lag, points, range, colour, onToggle, childre
       {children}
     </b>
     <b className={styles.lagNow}>{lag}</b>
-    <span className="cut faint" title={note}>
-      {note}
-    </span>
+    {wait === undefined ? (
+      <span className="cut faint" title={note}>
+        {note}
+      </span>
+    ) : (
+      <WaitingNote wait={wait} />
+    )}
     <Sparkline points={points} range={range} colour={colour ?? 'var(--line-strong)'} widthPx={56} heightPx={16} />
   </div>
 )

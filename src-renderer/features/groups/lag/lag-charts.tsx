@@ -1,13 +1,14 @@
-import { useMemo } from 'react'
+import { useMemo, type ReactNode } from 'react'
 import type { ChartMark, ChartSeries, TimeRange } from '../../../charts/series.ts'
 import { formatChartCount } from '../../../charts/ticks.ts'
-import { TimeChart } from '../../../charts/time-chart.tsx'
+import { axisPx as valueAxisPx, TimeChart } from '../../../charts/time-chart.tsx'
 import { useHeight } from '../../../widgets/layout/use-width.ts'
+import { memoryField, useTabState } from '../../../tab-state/tab-state.ts'
+import { Button } from '../../../widgets/controls/button.tsx'
 import { formatAge } from '../lag-text.ts'
 import { texts } from '../texts.ts'
-import { fillHighestSeries, type ChartClick, type LagUnit } from './lag-lines.ts'
+import { fillScaledSeries, findScale, type ChartClick, type LagUnit } from './lag-lines.ts'
 import styles from './lag.module.css'
-import { Name } from '../../../widgets/display/name.tsx'
 
 const words = texts.lagPage
 const separateChartMinPx = 72
@@ -15,6 +16,7 @@ const separateChartMinPx = 72
 const axisPx = 28
 /** The height that is set aside for that axis before the rest is divided among the charts. */
 const axisReservePx = 30
+const fullScaleField = memoryField<boolean>('lag.fullScale', false)
 
 interface LagChartsProps {
   /** One line of lag for each group. */
@@ -25,15 +27,34 @@ interface LagChartsProps {
   readonly unit: LagUnit
   /** Whether each group gets its own chart and scale. */
   readonly isApart: boolean
+  /** The groups that the combined chart is scaled for. */
+  readonly scaledFor: readonly string[]
+  /** The heading of a separate chart. */
+  readonly renderLabel: (seriesId: string) => ReactNode
   readonly onZoom: (zoom: TimeRange | null) => void
   readonly onOpen: (click: ChartClick) => void
   readonly openHint: string
 }
 
 /** Shows lag over time, in one combined chart or in one for each group. The charts fill the page's remaining height. */
-export function LagCharts({ series, marks, range, unit, isApart, onZoom, onOpen, openHint }: LagChartsProps) {
+export function LagCharts({
+  series,
+  marks,
+  range,
+  unit,
+  isApart,
+  scaledFor,
+  renderLabel,
+  onZoom,
+  onOpen,
+  openHint,
+}: LagChartsProps) {
   const [box, heightPx] = useHeight()
-  const combinedSeries = useMemo(() => fillHighestSeries(series, range), [series, range])
+  const [isFullScale, setFullScale] = useTabState(fullScaleField)
+  const offeredScale = isApart ? undefined : findScale(series, range, scaledFor)
+  const scale = isFullScale ? undefined : offeredScale
+  const scaledGroup = scale?.group
+  const combinedSeries = useMemo(() => fillScaledSeries(series, range, scaledGroup), [series, range, scaledGroup])
   const separateCharts = useMemo(() => series.map(line => ({ line, areaSeries: [{ ...line, isArea: true }] })), [series])
   const commonProps = {
     range,
@@ -44,12 +65,12 @@ export function LagCharts({ series, marks, range, unit, isApart, onZoom, onOpen,
   }
   const separateChartPx = Math.max(separateChartMinPx, Math.floor((heightPx - axisReservePx) / Math.max(1, series.length)))
   return (
-    <div ref={box} className={styles.plot}>
+    <div ref={box} className={styles.plot} data-lag-charts>
       {isApart
         ? separateCharts.map(({ line, areaSeries }, index) => (
             <div key={line.id} className={styles.apart}>
               <h3 className="cut" style={{ color: line.colour }}>
-                <Name name={line.name} siblings={series.map(({ name }) => name)} />
+                {renderLabel(line.id)}
               </h3>
               <TimeChart
                 {...commonProps}
@@ -70,9 +91,17 @@ export function LagCharts({ series, marks, range, unit, isApart, onZoom, onOpen,
               series={combinedSeries}
               onOpen={(atMs, value) => onOpen({ atMs, value, series })}
               heightPx={heightPx}
+              scaleTo={scale?.peak}
               unitText={words.unitTexts[unit]}
             />
           )}
+      {offeredScale !== undefined && (
+        <div className={styles.scale} style={{ right: valueAxisPx }}>
+          <Button tone="quiet" onClick={() => setFullScale(!isFullScale)}>
+            <span className="cut">{isFullScale ? words.scaleFor(offeredScale.group) : words.fullScale}</span>
+          </Button>
+        </div>
+      )}
     </div>
   )
 }

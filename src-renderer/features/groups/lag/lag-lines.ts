@@ -1,4 +1,5 @@
-import { findClickedPoint, greatestValue, type ChartSeries, type TimeRange } from '../../../charts/series.ts'
+import { isInRange } from '../../../../src-main/shared/past-lag.ts'
+import { findClickedPoint, greatestValue, type ChartPoint, type ChartSeries, type TimeRange } from '../../../charts/series.ts'
 import type { LagLine } from './use-lag-lines.ts'
 
 /** Lag in records, or as the age of the oldest unconsumed record. */
@@ -15,6 +16,44 @@ export function findLaggiestGroups(lines: readonly LagLine[], range: TimeRange, 
     .sort((a, b) => b.peakLag - a.peakLag || b.latestLag - a.latestLag || (a.group < b.group ? -1 : 1))
     .slice(0, initialGroupsMax)
     .map(({ group }) => group)
+}
+
+/** Selects the groups that the page leads with, but always leaves room for the one with the highest lag. */
+export const selectInitialGroups = (leading: readonly string[], laggiest: readonly string[]): readonly string[] =>
+  [...new Set([...leading.slice(0, initialGroupsMax - 1), ...laggiest])].slice(0, initialGroupsMax)
+
+/**
+ * Returns the line that a zoomed range is explained for: the one with the highest peak, or undefined if no group had any lag. An idle
+ * group's constant lag is no peak, so it counts only if the headline names the group, or if there is nothing else to explain.
+ */
+export function findExplainedLine(
+  lines: readonly LagLine[],
+  range: TimeRange,
+  headlineGroups: readonly string[],
+): LagLine | undefined {
+  const highestFirst = lines
+    .map(line => ({ line, peak: greatestValue(line.records, range) }))
+    .filter(it => it.peak > 0)
+    .sort((a, b) => b.peak - a.peak)
+  const isBelow = (peak: number, { atMs, value }: ChartPoint) => value !== null && value < peak && isInRange(range, atMs)
+  const changing = highestFirst.find(
+    ({ line, peak }) => headlineGroups.includes(line.group) || line.records.some(it => isBelow(peak, it)),
+  )
+  return (changing ?? highestFirst[0])?.line
+}
+
+/** Lines are cut only if they would squeeze the group that matters into less than this share of the chart's height. */
+const flattenedShare = 0.5
+
+/** Returns the highest of `groups` and its peak, if other lines would flatten it. */
+export function findScale(
+  series: readonly ChartSeries[],
+  range: TimeRange,
+  groups: readonly string[],
+): { readonly group: string; readonly peak: number } | undefined {
+  const peaks = series.map(it => ({ group: it.id, peak: greatestValue(it.points, range) })).sort((a, b) => b.peak - a.peak)
+  const scale = peaks.find(it => groups.includes(it.group) && it.peak > 0)
+  return scale !== undefined && scale.peak < flattenedShare * (peaks[0]?.peak ?? 0) ? scale : undefined
 }
 
 /** Builds a chart series for each group that has a color. A line has the group's lag over time, both in `records` and as `ages`. */
@@ -41,8 +80,14 @@ export function findClickedGroup({ series, atMs, value }: ChartClick, range: Tim
   return highestFirst.findLast(it => it.lag > Math.max(0, value)) ?? highestFirst[0]
 }
 
-/** Fills the area under the highest line, and draws it first. */
-export function fillHighestSeries(series: readonly ChartSeries[], range: TimeRange): readonly ChartSeries[] {
-  const [highest] = series.toSorted((a, b) => greatestValue(b.points, range) - greatestValue(a.points, range))
+/** Fills the area under the line that the chart is scaled for, which is by default the highest, and draws it first. */
+export function fillScaledSeries(
+  series: readonly ChartSeries[],
+  range: TimeRange,
+  group: string | undefined,
+): readonly ChartSeries[] {
+  const highest =
+    series.find(it => it.id === group) ??
+    series.toSorted((a, b) => greatestValue(b.points, range) - greatestValue(a.points, range))[0]
   return highest === undefined ? [] : [{ ...highest, isArea: true }, ...series.filter(it => it !== highest)]
 }

@@ -1,16 +1,13 @@
 import { useRef } from 'react'
 import * as z from 'zod/mini'
-import { useGroupsSelector } from '../../../bridge/use-groups.ts'
 import { useMayBeLimited } from '../../../common/cluster/connections.ts'
-import { listAffectedGroups, needsAttention } from '../../../../src-main/shared/group-findings.ts'
-import { useFinding } from '../../../common/monitoring/diagnosis.ts'
 import { levelTones } from '../../../common/monitoring/group-findings.tsx'
 import { SamplingNote } from '../../../common/monitoring/sampling-note.tsx'
 import { PageHead } from '../../../common/monitoring/headline.tsx'
 import { FindingLink } from '../../../navigation/finding-link.tsx'
 import { PictureButton } from '../../../charts/chart-tools.tsx'
 import { RangeTools } from '../../../common/time/range-tools.tsx'
-import { greatestValue, type TimeRange } from '../../../charts/series.ts'
+import { Name } from '../../../widgets/display/name.tsx'
 import { useShownRange } from '../../../common/time/shown-range.ts'
 import { appendLineStyles, ChartKey } from '../../../charts/chart-legend.tsx'
 import { PastLagNote, RebuildOffer } from '../../../common/monitoring/past-lag-note.tsx'
@@ -27,9 +24,11 @@ import { texts } from '../texts.ts'
 import { savedField } from '../../../tab-state/tab-state.ts'
 import { useTabPreference } from '../../../preferences/use-tab-preference.ts'
 import { FetchLagList } from './fetch-lag-list.tsx'
+import { GroupLink, WaitingNote } from './group-label.tsx'
+import { findHeadlineWait, listHeadlineGroups, useLagCauses, type LagCauses } from './lag-causes.ts'
 import { GroupLegend } from './group-legend.tsx'
 import { LagCharts } from './lag-charts.tsx'
-import { findClickedGroup, type ChartClick } from './lag-lines.ts'
+import { findClickedGroup, findExplainedLine, type ChartClick } from './lag-lines.ts'
 import { LagOverview } from './lag-overview.tsx'
 import { LagExplanationPanel } from './lag-explanation-panel.tsx'
 import type { LagLine } from './use-lag-lines.ts'
@@ -55,17 +54,13 @@ export function LagPage({ connection }: { readonly connection: string }) {
   const shownRange = useShownRange()
   // `zoom` is the range that the user has dragged over, or null.
   const { zoom } = shownRange
-  const { state, nowMs, series, legend, pasts, wholeRange, rebuild } = useLagChart(connection, shownRange, unit)
+  const causes = useLagCauses(connection)
+  const headlineGroups = listHeadlineGroups(causes)
+  const { state, nowMs, series, legend, pasts, wholeRange, rebuild } = useLagChart(connection, shownRange, unit, causes)
   // `lines` has the lag history of each group, and `colours` an entry for each group that is drawn.
   const { lines, range, groups, colours } = legend
-  // A zoomed range is explained for the drawn group with the highest lag in it.
-  const peakLine =
-    zoom === null
-      ? undefined
-      : findLineWithHighestPeak(
-          lines.filter(it => colours.has(it.group)),
-          zoom,
-        )
+  const drawnLines = lines.filter(it => colours.has(it.group))
+  const peakLine = zoom === null ? undefined : findExplainedLine(drawnLines, zoom, headlineGroups)
   const peakPast = pasts.find(it => it.group === peakLine?.group)
   // Its losses are shown even if the user has not chosen to rebuild the history.
   const peakAccount = usePastLag(connection, peakPast === undefined ? (peakLine?.group ?? null) : null, shownRange)
@@ -79,47 +74,77 @@ export function LagPage({ connection }: { readonly connection: string }) {
     if (clicked !== undefined)
       waiting.open(clicked.group, groups.find(it => it.group === clicked.group)?.topics ?? [], clicked.atMs)
   }
-  const isTotalShorter = pasts.length > 0 && series.some(it => it.id === totalLagSeriesId)
+  const isTotalDrawn = series.some(it => it.id === totalLagSeriesId)
+  const isTotalShorter = pasts.length > 0 && isTotalDrawn
+  const focusedGroups = peakLine === undefined ? headlineGroups : [peakLine.group]
+  const renderLabel = (group: string) => {
+    if (group === totalLagSeriesId) return pageTexts.total
+    const name = <Name name={group} siblings={drawnLines.map(it => it.group)} />
+    const wait = causes.waiting.get(group)
+    return (
+      <span className={styles.label}>
+        {legend.deleted.has(group) ? (
+          name
+        ) : (
+          <GroupLink connection={connection} group={group}>
+            {name}
+          </GroupLink>
+        )}
+        {/* A zoomed chart shows the past, when the group may not have been waiting. */}
+        {wait !== undefined && zoom === null && <WaitingNote wait={wait} />}
+      </span>
+    )
+  }
   const chartsElement = useRef<HTMLDivElement>(null)
   return (
-    <Page label={pageTexts.page}>
-      {/* An open bar has no bottom border, so that it merges with the headline. */}
-      <Bar isOpen>
-        <Title>{pageTexts.title}</Title>
-        <Grow />
-        <Segmented label={pageTexts.layout} options={pageTexts.layouts} value={layout} onChange={setLayout} />
-        <Segmented label={texts.lag.unit} options={pageTexts.units} value={unit} onChange={setUnit} />
-        <RangeTools {...shownRange} />
-        <PictureButton box={chartsElement} zoom={zoom} title={appendLineStyles(pageTexts.title, series, range)} lines={series} />
-      </Bar>
-      {zoom === null && (
-        <StableHeight>
-          <WorstFinding connection={connection} lines={lines} />
-        </StableHeight>
-      )}
-      <Loaded state={state} lines={10} hasChart>
-        {() =>
-          lines.length === 0 ? (
-            <EmptyState title={mayHaveHiddenGroups ? texts.groups.noneVisible : texts.groups.none}>
-              {mayHaveHiddenGroups ? texts.groups.noneVisibleHint : texts.groups.noneHint}
-            </EmptyState>
-          ) : (
-            <Scroll>
-              <div className={styles.whole}>
-                <div className={styles.page}>
+    <div className={styles.frame}>
+      <Page label={pageTexts.page}>
+        {/* An open bar has no bottom border, so that it merges with the headline. */}
+        <Bar isOpen>
+          <Title>{pageTexts.title}</Title>
+          <Grow />
+          <Segmented label={pageTexts.layout} options={pageTexts.layouts} value={layout} onChange={setLayout} />
+          <Segmented label={texts.lag.unit} options={pageTexts.units} value={unit} onChange={setUnit} />
+          <RangeTools {...shownRange} />
+          <PictureButton
+            box={chartsElement}
+            zoom={zoom}
+            title={appendLineStyles(pageTexts.title, series, range)}
+            lines={series}
+          />
+        </Bar>
+        {zoom === null && (
+          <StableHeight>
+            <LagHeadline connection={connection} lines={lines} causes={causes} />
+          </StableHeight>
+        )}
+        <Loaded state={state} lines={10} hasChart>
+          {() =>
+            lines.length === 0 ? (
+              <EmptyState title={mayHaveHiddenGroups ? texts.groups.noneVisible : texts.groups.none}>
+                {mayHaveHiddenGroups ? texts.groups.noneVisibleHint : texts.groups.noneHint}
+              </EmptyState>
+            ) : (
+              <Scroll>
+                <div className={styles.whole}>
                   <div ref={chartsElement} className={styles.charts}>
-                    <SkipBanners pasts={[...pasts, peakAccount]} range={range} />
                     <LagCharts
                       series={series}
                       marks={marks}
                       range={range}
                       unit={unit}
                       isApart={layout === 'apart'}
+                      // Whoever selects the total wants to see it, and it is the highest line.
+                      scaledFor={isTotalDrawn ? [] : focusedGroups}
+                      renderLabel={renderLabel}
                       onZoom={shownRange.setZoom}
                       onOpen={onOpen}
                       openHint={waiting.hint}
                     />
-                    <CommitStrip pasts={pasts} range={range} />
+                  </div>
+                  <div className={styles.details}>
+                    <SkipBanners pasts={[...pasts, peakAccount]} range={range} />
+                    <CommitStrip pasts={pasts} range={range} renderLabel={renderLabel} />
                     <div className={groupStyles.chartFoot}>
                       {rebuild === undefined ? (
                         <PastLagNote connection={connection} pasts={pasts} range={wholeRange} />
@@ -136,38 +161,53 @@ export function LagPage({ connection }: { readonly connection: string }) {
                       </p>
                     )}
                   </div>
-                  <GroupLegend connection={connection} {...legend} />
+                  <GroupLegend connection={connection} waiting={causes.waiting} {...legend} />
+                  {zoom !== null && peakLine !== undefined && (
+                    <LagExplanationPanel
+                      connection={connection}
+                      range={zoom}
+                      group={peakLine.group}
+                      records={peakLine.records}
+                      past={peakPast}
+                    />
+                  )}
                 </div>
-                {zoom !== null && peakLine !== undefined && (
-                  <LagExplanationPanel
-                    connection={connection}
-                    range={zoom}
-                    group={peakLine.group}
-                    records={peakLine.records}
-                    past={peakPast}
-                  />
-                )}
-              </div>
-            </Scroll>
-          )
-        }
-      </Loaded>
-      <FetchLagList connection={connection} />
-      {waiting.dialog}
-    </Page>
+              </Scroll>
+            )
+          }
+        </Loaded>
+        <FetchLagList connection={connection} />
+        {waiting.dialog}
+      </Page>
+    </div>
   )
 }
 
-/** Shows the most severe finding (diagnosed issue) of all groups. It is about the present, so it is hidden during a zoom into the past. */
-function WorstFinding({ connection, lines }: { readonly connection: string; readonly lines: readonly LagLine[] }) {
-  // Of the findings that match, this is the most severe one.
-  const worstFinding = useFinding(connection, it => needsAttention(it) && listAffectedGroups(it).length > 0)
-  const group = worstFinding?.groups[0] ?? ''
-  const otherAffectedCount = useGroupsSelector(
-    connection,
-    list => list?.groups.filter(it => it.finding !== null && needsAttention(it.finding) && it.group !== group).length ?? 0,
-  )
+interface LagHeadlineProps {
+  readonly connection: string
+  readonly lines: readonly LagLine[]
+  readonly causes: LagCauses
+}
+
+/** Shows the most severe finding, or else the verdict of a waiting group. It is about the present, so it is hidden during a zoom. */
+function LagHeadline({ connection, lines, causes }: LagHeadlineProps) {
+  const wait = findHeadlineWait(causes)
+  if (wait !== undefined) {
+    const { verdict, upstream } = wait
+    return (
+      <PageHead tone={verdict.tone} main={verdict.main} rest="" note={verdict.rest} wraps>
+        <FindingLink
+          connection={connection}
+          about={{ kind: 'group', group: upstream?.isLinked ? upstream.group : wait.group }}
+          isButton
+        />
+      </PageHead>
+    )
+  }
+  const { finding: worstFinding, troubled } = causes
   if (worstFinding === undefined) return null
+  const group = worstFinding.groups[0] ?? ''
+  const otherAffectedCount = troubled.size - Number(troubled.has(group))
   const { level, sentence, evidence, about } = worstFinding
   const chartedGroups = lines.map(line => line.group)
   // The headline has a `main` sentence that names the group, and a second one (`rest`) that counts the other groups with findings.
@@ -186,17 +226,4 @@ function WorstFinding({ connection, lines }: { readonly connection: string; read
       <FindingLink connection={connection} about={about} isButton />
     </PageHead>
   )
-}
-
-/** Returns undefined if no group had any lag in the range. */
-function findLineWithHighestPeak(lines: readonly LagLine[], range: TimeRange): LagLine | undefined {
-  let worstLine: LagLine | undefined
-  let highestPeak = 0
-  for (const line of lines) {
-    const peak = greatestValue(line.records, range)
-    if (peak <= highestPeak) continue
-    worstLine = line
-    highestPeak = peak
-  }
-  return worstLine
 }

@@ -17,7 +17,9 @@ import { texts } from '../texts.ts'
 import { memoryField, savedField, useTabState } from '../../../tab-state/tab-state.ts'
 import { useTabPreference } from '../../../preferences/use-tab-preference.ts'
 import { useGroupColours } from './group-colours.ts'
-import { buildGroupSeries, findLaggiestGroups, type LagUnit } from './lag-lines.ts'
+import { listHeadlineGroups, type LagCauses } from './lag-causes.ts'
+import { buildGroupSeries, findLaggiestGroups, selectInitialGroups, type LagUnit } from './lag-lines.ts'
+import { listByCause, useGroupOrder } from './legend-order.ts'
 import { useLagLines, type LagLine } from './use-lag-lines.ts'
 
 /** The lag is measured in records (`count`), or as the age of the oldest unconsumed record (`time`). */
@@ -35,27 +37,31 @@ export const totalLagSeriesId = '\u0000total'
  * Returns the series to draw, and the props of the legend that selects them. The chart shows the last `spanMs`, or the range `zoom` if the
  * user has zoomed in. `state` says whether the lines have loaded, and `nowMs` is the time of the newest sample.
  */
-export function useLagChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUnit) {
-  const { lines: sampledLines, nowMs, state } = useLagLines(connection, spanMs, zoom)
+export function useLagChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUnit, causes: LagCauses) {
+  const { lines: loadedLines, nowMs, state } = useLagLines(connection, spanMs, zoom)
+  const sampledLines = useMemo(() => addMissingLines(loadedLines, causes), [loadedLines, causes])
   const groupList = useGroups(connection)
   const deletedGroups = useMemo(() => findDeletedGroups(sampledLines, groupList), [groupList, sampledLines])
   const wholeRange = useMemo(() => zoom ?? { fromMs: nowMs - spanMs, toMs: nowMs }, [zoom, nowMs, spanMs])
   const [rebuiltGroups, setRebuiltGroups] = useTabState(rebuiltGroupsField)
-  // Until the user toggles a group, those with the highest lag are drawn.
+  // Until the user toggles a group, those that the page leads with and those with the highest lag are drawn.
   const [userSelection, setUserSelection] = useTabState(groupsField)
   const [isTotalShown, setTotalShown] = useTabPreference(totalField)
-  const selectedGroups = useMemo(
-    () => userSelection ?? rebuiltGroups ?? findLaggiestGroups(sampledLines, wholeRange, deletedGroups),
-    [userSelection, rebuiltGroups, sampledLines, wholeRange, deletedGroups],
-  )
+  const initialGroups = useMemo(() => {
+    const leading = listByCause(causes).filter(group => sampledLines.some(it => it.group === group))
+    return selectInitialGroups(leading, findLaggiestGroups(sampledLines, wholeRange, deletedGroups))
+  }, [causes, sampledLines, wholeRange, deletedGroups])
+  const selectedGroups = userSelection ?? rebuiltGroups ?? initialGroups
   const selectedLines = sampledLines.filter(it => selectedGroups.includes(it.group))
   // During a zoom, the lines also lack the time between that range and the live samples.
   const resumedAtMs = zoom === null ? Math.max(0, ...selectedLines.map(findResumedAtMs)) : undefined
   const pasts = usePastLags(connection, rebuiltGroups === null ? noGroups : selectedGroups, { spanMs, zoom, resumedAtMs })
-  const lines = useMemo(() => sampledLines.map(line => fillLine(line, pasts)), [sampledLines, pasts])
+  const filledLines = useMemo(() => sampledLines.map(line => fillLine(line, pasts)), [sampledLines, pasts])
   const canRebuild = rebuiltGroups === null && selectedLines.some(it => hasGap(it.records, wholeRange))
   const firstMs = findChartStartMs(Math.min(nowMs, ...sampledLines.map(line => line.records[0]?.atMs ?? nowMs)), pasts)
   const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
+  const order = useGroupOrder({ lines: filledLines, range, causes, deleted: deletedGroups })
+  const lines = useMemo(() => sortByGroup(filledLines, order), [filledLines, order])
   const colours = useGroupColours(connection, selectedGroups)
   // A large cluster has too many groups to sample them all in each poll, so the sampler is told which ones are on screen.
   const reportVisible = useOnScreen(connection)
@@ -83,7 +89,21 @@ export function useLagChart(connection: string, { spanMs, zoom }: ShownRange, un
     onToggleTotal,
   }
   const rebuild = canRebuild ? () => setRebuiltGroups(selectedGroups) : undefined
-  return { state, nowMs, series, legend, pasts, wholeRange, rebuild }
+  return { state, nowMs, series, legend, pasts: sortByGroup(pasts, order), wholeRange, rebuild }
+}
+
+const sortByGroup = <Item extends { readonly group: string }>(
+  items: readonly Item[],
+  order: readonly string[],
+): readonly Item[] => items.toSorted((a, b) => order.indexOf(a.group) - order.indexOf(b.group))
+
+/** Only the groups with the highest lag have a history. The headline's groups and the waiting ones get a row even without one. */
+function addMissingLines(lines: readonly LagLine[], causes: LagCauses): readonly LagLine[] {
+  const waitGroups = [...causes.waiting.values()].flatMap(it => [it.upstream?.group ?? it.group, it.group])
+  const missing = [...new Set([...listHeadlineGroups(causes), ...waitGroups])].filter(group =>
+    lines.every(it => it.group !== group),
+  )
+  return missing.length === 0 ? lines : [...lines, ...missing.map(group => ({ group, records: [], ages: [] }))]
 }
 
 const findResumedAtMs = ({ records }: LagLine): number =>

@@ -1,10 +1,17 @@
 import { describe, expect, it } from 'vitest'
+import type { Finding, WaitingGroup } from '../../../../src-main/contract/views/findings.ts'
 import type { RebalanceEvent } from '../../../../src-main/contract/views/groups.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
 import { formatTimeLag } from '../../../../src-main/shared/wording/lag-text.ts'
 import { includeGroupId, omitGroupId } from '../../../../src-renderer/features/groups/lag-text.ts'
 import { assignColours } from '../../../../src-renderer/features/groups/lag/group-colours.ts'
-import { findLaggiestGroups } from '../../../../src-renderer/features/groups/lag/lag-lines.ts'
+import { findHeadlineWait, type LagCauses } from '../../../../src-renderer/features/groups/lag/lag-causes.ts'
+import {
+  findExplainedLine,
+  findLaggiestGroups,
+  findScale,
+  selectInitialGroups,
+} from '../../../../src-renderer/features/groups/lag/lag-lines.ts'
 import { orderGroups } from '../../../../src-renderer/features/groups/lag/legend-order.ts'
 import { applyMeasuredDurations } from '../../../../src-renderer/features/groups/rebalances-view.tsx'
 import { someEvent } from '../timeline/some-event.ts'
@@ -22,20 +29,89 @@ describe('the lines of the Lag page', () => {
     expect(findLaggiestGroups(lines, range, new Set(['gone']))).toEqual(['b', 'a'])
     expect(findLaggiestGroups(lines.slice(0, 1), range, new Set(['gone']))).toEqual(['gone'])
   })
+
+  it('select the groups that the page leads with, and the one with the highest lag', () => {
+    expect(selectInitialGroups(['a', 'b', 'c', 'd', 'e'], ['y', 'z'])).toEqual(['a', 'b', 'c', 'd', 'y'])
+  })
+
+  const lines = [line('idle', 1_800, 1_800), line('stuck', 0, 115), line('near', 1_000), line('empty', 0)]
+
+  it('are scaled for a group only if another would flatten it', () => {
+    const series = lines.map(it => ({ id: it.group, name: it.group, colour: '', points: it.records }))
+    expect(findScale(series, range, ['stuck', 'empty'])).toEqual({ group: 'stuck', peak: 115 })
+    for (const group of ['idle', 'near', 'empty', 'hidden']) expect(findScale(series, range, [group])).toBeUndefined()
+  })
+
+  it('explain a constant lag only if it is in the headline, or if no other lag changed', () => {
+    expect(findExplainedLine(lines, range, [])?.group).toBe('stuck')
+    expect(findExplainedLine(lines, range, ['idle'])?.group).toBe('idle')
+    expect(findExplainedLine(lines.slice(2), range, [])?.group).toBe('near')
+    expect(findExplainedLine(lines.slice(3), range, [])).toBeUndefined()
+  })
 })
 
 describe('the legend of the Lag page', () => {
   const idle = Array.from({ length: 9 }, (_, index) => line(`idle-${index}`, 0))
 
-  it('lists a few groups by name', () => {
-    expect(orderGroups([line('b', 900), line('a', 1)], range, [])).toEqual(['a', 'b'])
+  const wait = (group: string, upstream?: string, rest: Partial<WaitingGroup> = {}): WaitingGroup => ({
+    group,
+    topic: 'payments',
+    sinceMs: 1_000,
+    verdict: { tone: 'info', main: '', rest: '', finding: null },
+    ...(upstream !== undefined && { upstream: { group: upstream, isLinked: true } }),
+    ...rest,
+  })
+  /** The first troubled group has the most severe finding. */
+  const toCauses = (troubled: string[], ...waits: WaitingGroup[]): LagCauses => ({
+    finding: troubled.length === 0 ? undefined : ({ groups: troubled.slice(0, 1) } as unknown as Finding),
+    troubled: new Set(troubled),
+    waiting: new Map(waits.map(it => [it.group, it])),
+  })
+  const order = (lines: ReturnType<typeof line>[], previous: readonly string[] = [], causes = toCauses([])) =>
+    orderGroups({ lines, range, causes, deleted: new Set(['deleted']) }, previous)
+  const orderLetters = (causes: LagCauses) =>
+    order(
+      'abcdefg'.split('').map(it => line(it, 0)),
+      [],
+      causes,
+    ).join('')
+
+  it('lists a few groups by name, and deleted ones last', () => {
+    expect(order([line('z', 900), line('deleted', 5), line('a', 1)])).toEqual(['a', 'z', 'deleted'])
   })
 
   it('lists the highest lag of many groups first, and moves a row only for a clear difference', () => {
-    const first = orderGroups([...idle, line('y', 100), line('z', 110)], range, [])
+    const first = order([...idle, line('y', 100), line('z', 110)])
     expect(first.slice(0, 3)).toEqual(['z', 'y', 'idle-0'])
-    expect(orderGroups([...idle, line('y', 120), line('z', 110)], range, first)).toEqual(first)
-    expect(orderGroups([...idle, line('y', 200), line('z', 110)], range, first).slice(0, 2)).toEqual(['y', 'z'])
+    expect(order([...idle, line('y', 120), line('z', 110)], first)).toEqual(first)
+    expect(order([...idle, line('y', 200), line('z', 110)], first).slice(0, 2)).toEqual(['y', 'z'])
+  })
+
+  it('lists each group with trouble before those that wait for it, stage by stage', () => {
+    const unlinked = wait('d', undefined, { upstream: { group: 'f', isLinked: false } })
+    expect(orderLetters(toCauses(['g', 'f'], wait('b', 'g', { depth: 1 }), wait('c', 'g'), unlinked, wait('e')))).toBe('gcbfdea')
+  })
+
+  it('counts a group that is only named as upstream as in trouble', () => {
+    expect(orderLetters(toCauses(['g'], wait('b'), wait('c', 'f')))).toBe('gfcbade')
+  })
+
+  it('lists each group once, even if they wait for each other or for an unlisted group', () => {
+    expect(orderLetters(toCauses([], wait('f', 'g'), wait('g', 'f'), wait('e', 'unlisted')))).toBe('egfabcd')
+  })
+
+  it('keeps the leading rows in place, whatever their lag and the order of the response', () => {
+    const waits = [wait('x', 'z'), wait('y', 'z')]
+    const first = order([...idle, line('x', 0), line('y', 0), line('z', 1)], [], toCauses(['z'], ...waits))
+    expect(order([...idle, line('x', 0), line('y', 900), line('z', 1)], first, toCauses(['z'], ...waits.toReversed()))).toEqual(
+      first,
+    )
+  })
+
+  it('has the waiting group furthest upstream as its headline, unless there is a finding', () => {
+    const waits = [wait('a', 'z', { depth: 1, sinceMs: 0 }), wait('b', 'z', { sinceMs: 2_000 }), wait('c', 'z')]
+    expect(findHeadlineWait(toCauses([], ...waits))?.group).toBe('c')
+    expect(findHeadlineWait(toCauses(['z'], ...waits))).toBeUndefined()
   })
 })
 
