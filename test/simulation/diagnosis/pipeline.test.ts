@@ -96,6 +96,7 @@ it('follows transactions to the stopped service, after connecting late, and ends
       expect(observations?.map(it => it.sentence)).toEqual([expect.stringContaining(verdict.main)])
       const listed = await workbench.call('findings.waiting', { connection: workbench.connection })
       expect(listed.map(it => `${it.group} ${it.upstream?.group}`).sort()).toEqual(['billing enricher', 'mailer enricher'])
+      expect(listed.filter(it => it.depth === 1).map(it => it.group)).toEqual(['mailer'])
 
       stopped.clear()
       await sleep(10_000)

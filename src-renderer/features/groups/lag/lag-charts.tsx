@@ -11,7 +11,8 @@ import { fillScaledSeries, findScale, type ChartClick, type LagUnit } from './la
 import styles from './lag.module.css'
 
 const words = texts.lagPage
-const separateChartMinPx = 72
+/** The five charts that are selected initially fit into half of a 720 px window. */
+const separateChartMinPx = 58
 /** Of separate charts, only the last has the time axis and the marks, which make it this much taller. */
 const axisPx = 28
 /** The height that is set aside for that axis before the rest is divided among the charts. */
