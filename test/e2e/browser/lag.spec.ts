@@ -90,6 +90,9 @@ async function stubIncident(page: Page, groups: readonly string[]): Promise<void
 
 const measure = async (locator: Locator) => (await locator.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 }
 
+/** The tests share a cluster. */
+const createdGroups = new Set<string>()
+
 for (const count of [3, 10, 50])
   test(`leads with the cause among ${count} groups, and keeps half of the page for the chart`, async ({ page, serve }) => {
     const others = Array.from({ length: count }, (_, index) => `audit-${index}`)
@@ -98,9 +101,10 @@ for (const count of [3, 10, 50])
     const moves = [{ topic, partition: 0, from: null, to: 0 }]
     await Promise.all(
       groups
-        .slice({ 10: 3, 50: 10 }[count] ?? 0)
+        .filter(group => !createdGroups.has(group))
         .map(group => app.call('groups.applyReset', { connection: 'local', group, moves })),
     ).finally(() => app.close())
+    for (const group of groups) createdGroups.add(group)
     await stubIncident(page, groups)
     await openWorkbench(page, serve.workbench)
     await goTo(page, 'Lag')
