@@ -66,7 +66,7 @@ export function LagExplanationPanel({
   const { longest: longestStall } = explanation
   const openMessages = (
     at:
-      | { readonly kind: 'record'; readonly partition: number; readonly offset: number }
+      | { readonly kind: 'record'; readonly partition: number; readonly offset: number; readonly orNext: true }
       | { readonly kind: 'time'; readonly timestampMs: number },
   ) => longestStall !== undefined && openPage({ kind: 'topic', connection, topic: longestStall.topic, view: 'messages', at })
   return (
@@ -106,7 +106,9 @@ export function LagExplanationPanel({
           <div className={styles.buttons}>
             <Button
               tone="primary"
-              onClick={() => openMessages({ kind: 'record', partition: longestStall.partition, offset: longestStall.offset })}
+              onClick={() =>
+                openMessages({ kind: 'record', partition: longestStall.partition, offset: longestStall.offset, orNext: true })
+              }
             >
               {words.openRecord}
             </Button>
