@@ -81,6 +81,22 @@ async function clickApply(user: UserEvent): Promise<void> {
   await user.click(apply)
 }
 
+it.each([
+  ['destructive', true],
+  ['warning', false],
+] as const)('leads with a %s effect, and colours Apply red: %s', async (severity, isLoss) => {
+  const { user } = await renderReset({
+    'groups.detail': describeGroup(10),
+    'groups.planReset': buildPlan(toEarliest),
+    ...respondWithPlan({ effects: [{ certainty: 'bounded', severity, text: 'The effect.' }] }),
+  })
+  await choose(user, 'Target', 'Earliest')
+  const effects = await screen.findByRole('list', { name: 'Effects' })
+  const table = screen.getByRole('region', { name: 'Plan' })
+  expect(effects.compareDocumentPosition(table) === Node.DOCUMENT_POSITION_FOLLOWING).toBe(isLoss)
+  expect(screen.getByRole('button', { name: 'Apply to 1 partition' }).className.includes('danger')).toBe(isLoss)
+})
+
 it('plans the selected partitions from pasted lines, and names an invalid line', async () => {
   const note = '999999 is past the end: using the end'
   const { user, bridge } = await renderReset({

@@ -205,9 +205,9 @@ export function assessMoves(
       moves.reduce((sum, { from, to }) => sum + Math.max(0, sign * (to - (from ?? to))), 0),
       'record',
     )
-  const describeDistance = (outcome: string): Effect[] => [
+  const describeDistance = (severity: 'warning' | 'destructive', outcome: string): Effect[] => [
     ...(overwriting === undefined ? [] : [overwriting]),
-    { certainty: 'bounded', severity: 'warning', text: `A consumer that starts from these offsets will ${outcome}.` },
+    { certainty: 'bounded', severity, text: `A consumer that starts from these offsets will ${outcome}.` },
   ]
   const outside = warningEffect(
     `The new offset is outside the log in ${formatMoves((_, index) => ranges[index] === 'outside')}. A consumer follows its auto.offset.reset setting there.`,
@@ -220,8 +220,9 @@ export function assessMoves(
     outside: [...effects, outside],
     unchecked: [...effects, unchecked],
   })
-  const back = byRange(describeDistance(`consume up to ${formatDistance(-1)} again`))
-  const forward = byRange(describeDistance(`skip up to ${formatDistance(1)}`))
+  const back = byRange(describeDistance('warning', `consume up to ${formatDistance(-1)} again`))
+  const skipsRecords = moves.some(({ from, to }) => from !== null && to > from)
+  const forward = byRange(describeDistance(skipsRecords ? 'destructive' : 'warning', `skip up to ${formatDistance(1)}`))
   const firstText = `The group has no committed offset in ${formatMoves((move, index) => move.from === null && ranges[index] === 'inside')}. A consumer will start at the new offset instead of following auto.offset.reset, and skip any earlier records.`
   const first = { ...byRange([]), inside: [warningEffect(firstText)] }
   return moves.map((move, index) => {

@@ -48,12 +48,16 @@ interface PlanViewProps extends Omit<PlanProps, 'plan'> {
 
 export function PlanView({ kind, plan, detail }: PlanViewProps) {
   const isApplicable = plan !== undefined && plan.blocked === null && plan.differences.length > 0
+  const effects = plan && detail !== undefined && <EffectList effects={plan.effects} />
+  // A long detail would push a loss out of view.
+  const leadsWithEffects = plan !== undefined && isDestructive(plan)
   return (
     <>
       {plan && plan.blocked !== null && <ReviewNotice>{plan.blocked}</ReviewNotice>}
+      {leadsWithEffects && effects}
       {detail}
       {plan && detail === undefined && <DifferencesAndEffects kind={kind} plan={plan} />}
-      {plan && detail !== undefined && <EffectList effects={plan.effects} />}
+      {!leadsWithEffects && effects}
       {isApplicable && <UndoNote kind={kind} plan={plan} />}
     </>
   )

@@ -25,3 +25,14 @@ it('gives each move the effects of its own kind, and shares them', () => {
   ])
   expect(differences[0]?.effects).toBe(differences[1]?.effects)
 })
+
+it.each([
+  [49, 'warning'],
+  [50, 'warning'],
+  [51, 'destructive'],
+])('rates a move from 50 to %i as %s', (to, severity) => {
+  const key = toPartitionKey('t', 0)
+  const bounds = { startOffsets: new Map([[key, 0]]), endOffsets: new Map([[key, 100]]) }
+  const [difference] = assessMoves([{ topic: 't', partition: 0, from: 50, to }], bounds, undefined)
+  expect(difference?.effects).toMatchObject([{ severity }])
+})
