@@ -69,8 +69,8 @@ it('folds library defaults by application, and takes earlier findings from the d
   )
   await screen.findByRole('heading', { name: 'The doctor found 1 hint.' })
   expect(screen.getAllByRole('article')).toHaveLength(1)
-  expect(screen.queryByText('mail uses 1 library default')).not.toBeNull()
-  await user.click(screen.getByText('checkout uses 2 library defaults'))
+  expect(screen.queryByText('mail: 1 default client setting to review')).not.toBeNull()
+  await user.click(screen.getByText('checkout: 2 default client settings to review'))
   expect(await screen.findAllByText('Default of kafkajs.')).toHaveLength(2)
   // An update leaves out `earlier` while it is unchanged.
   bridge.emit('findings.watch', { asOfMs: 2, verdict: null, alarmCount: 0, adviceCount: 0, findings: [], keys: [] })
@@ -79,8 +79,23 @@ it('folds library defaults by application, and takes earlier findings from the d
   await screen.findByRole('article', { name: 'billing-1 polls too late.' })
 })
 
+it('separates the evidence, the fix and the suspects of a finding', async () => {
+  const cure = 'Restart it.\nUsual suspects:\n• A blocked handler.\n• A paused consumer.'
+  const findings = [buildFinding({ about, evidence: 'No commits for 47 s.', cure })]
+  await renderComponent(
+    <Subscribed>
+      <ClientFindings connection="local" keys={undefined} clients={[]} />
+    </Subscribed>,
+    { 'findings.watch': [{ asOfMs: 1, verdict: null, alarmCount: 1, adviceCount: 0, findings }] },
+  )
+  const card = await screen.findByRole('article')
+  const listTexts = (selector: string) => [...card.querySelectorAll(selector)].map(it => it.textContent)
+  expect(listTexts('p:not(.muted)')).toEqual([expect.stringMatching(/for 47 s\.$/), 'What to do: Restart it.', 'Usual suspects:'])
+  expect(listTexts('li')).toEqual(['A blocked handler.', 'A paused consumer.'])
+})
+
 it.each([
-  ['checkout uses 2 library defaults', 'muted', defaults],
+  ['checkout: 2 default client settings to review', 'muted', defaults],
   ['1 finding about checkout', 'warn', [...defaults, buildFinding({ level: 'risk' })]],
 ])('gives the badge "%s" the tone %s', async (name, tone, findings) => {
   await renderComponent(<FindingBadge connection="local" name="checkout" findings={findings} />)

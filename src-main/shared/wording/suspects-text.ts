@@ -11,8 +11,10 @@ export const withoutSuspects = <Finding extends { readonly cure: string }>(findi
   cure: finding.cure.split(`\n${invisibleCause}`)[0],
 })
 
+export const suspectBullet = '• '
+
 const formatSuspect = ({ cause, logLine, check }: Suspect): string =>
-  `• ${cause} ${logLine === undefined ? '' : `Look for “${logLine}”. `}${check}`
+  `${suspectBullet}${cause} ${logLine === undefined ? '' : `Look for “${logLine}”. `}${check}`
 
 /** Returns the introduction, and one line for each suspect. */
 export const formatSuspects = ({ library, suspects }: Pick<Observation, 'library' | 'suspects'>): string[] =>

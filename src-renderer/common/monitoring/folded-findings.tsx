@@ -43,7 +43,7 @@ export function LibraryDefaults({ findings, notesMax, ...props }: FoldedProps & 
 
 /** A default can have a finding for each topic or instance, and still counts once. */
 export const describeDefaults = (application: string, defaults: readonly Finding[]): string =>
-  `${application} uses ${plural(new Set(defaults.map(it => it.id)).size, 'library default')}`
+  `${application}: ${plural(new Set(defaults.map(it => it.id)).size, 'default client setting')} to review`
 
 function Fold({ id, summary, findings, render = renderList }: FoldedProps & { readonly id: string; readonly summary: string }) {
   const disclosure = useDisclosure(id)

@@ -11,6 +11,8 @@ import { formatBytes, formatRate, plural } from '../../../src-main/shared/text/n
 import { Status } from '../../widgets/display/marks.tsx'
 import { findCommonName } from './client-picker.tsx'
 import { removalPrefix } from '../../../src-main/shared/wording/findings-text.ts'
+import { suspectBullet } from '../../../src-main/shared/wording/suspects-text.ts'
+import { classes } from '../../widgets/classes.ts'
 import { texts } from './texts.ts'
 import styles from './requests.module.css'
 import { FindingNotes } from '../../common/monitoring/finding-notes.tsx'
@@ -118,8 +120,12 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
   return (
     <article className={styles.card} aria-label={sentence}>
       <h3>{sentence}</h3>
-      <p className="muted">
-        <Status tone={tone}>{label}.</Status> {evidence} {advice} <FindingNotes finding={finding} />
+      <p>
+        <Status tone={tone}>{label}.</Status> {evidence}
+      </p>
+      <Advice text={advice} />
+      <p className={classes('muted', styles.cardNotes)}>
+        <FindingNotes finding={finding} />
       </p>
       {connection !== undefined && finding.id === 'poison-record' && (
         <div className={styles.cardActions}>
@@ -141,6 +147,31 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
         </div>
       ))}
     </article>
+  )
+}
+
+/** Shows the first line of a fix as its instruction, any further lines as paragraphs, and its suspects as a list. */
+function Advice({ text }: { readonly text: string }) {
+  const lines = text.split('\n').filter(line => line !== '')
+  const suspects = lines.filter(line => line.startsWith(suspectBullet))
+  return (
+    <>
+      {lines
+        .filter(line => !suspects.includes(line))
+        .map((line, index) => (
+          <p key={line}>
+            {index === 0 && <b>{words.whatToDo} </b>}
+            {line}
+          </p>
+        ))}
+      {suspects.length > 0 && (
+        <ul className={styles.suspects}>
+          {suspects.map(line => (
+            <li key={line}>{line.slice(suspectBullet.length)}</li>
+          ))}
+        </ul>
+      )}
+    </>
   )
 }
 

@@ -39,6 +39,7 @@ export const texts = {
       well: (who: string | undefined) => `The doctor found no problems with ${who ?? 'the proxy’s clients'}.`,
     },
     levels: { problem: 'Problem', risk: 'Risk', hint: 'Hint' } satisfies Record<FindingLevel, string>,
+    whatToDo: 'What to do:',
     defaultOf: (library: string) => `Default of ${library}`,
     /** The labels of two bars, which compare a current figure with its value after the suggested fix. */
     now: 'now',

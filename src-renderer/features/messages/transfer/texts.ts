@@ -225,7 +225,7 @@ export const texts = {
     records: (count: number) => plural(count, 'record'),
     scanned: (count: number, total: number | null) =>
       `${formatCount(count)}${total === null ? '' : ` of about ${formatCount(total)}`} scanned`,
-    ofAbout: (count: number) => `of about ${formatCount(count)}`,
+    recordsOf: (count: number, total: number) => `${formatCount(count)} of about ${plural(total, 'record')}`,
     note: (note: string) => `Note: ${note}${/[.?]$/.test(note) ? '' : '.'}`,
     writtenTo: 'Written to',
     readFrom: 'Read from',

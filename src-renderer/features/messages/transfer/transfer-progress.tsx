@@ -89,9 +89,10 @@ function Figures({ run: { progress, phase, request } }: { readonly run: Transfer
   // `scanned` includes what the earlier attempts of a copy have read, but `tookMs` covers only this one, so a rate would be too high.
   const rate = isResumedCopy ? undefined : rateText(progress)
   const figures = [
-    words.records(progress.records),
+    isFilteredExport || expectedTotal === null
+      ? words.records(progress.records)
+      : words.recordsOf(progress.records, expectedTotal),
     isFilteredExport ? words.scanned(progress.scanned, expectedTotal) : undefined,
-    isFilteredExport || expectedTotal === null ? undefined : words.ofAbout(expectedTotal),
     formatBytes(progress.bytes),
     rate,
     formatDuration(progress.tookMs),
