@@ -89,7 +89,7 @@ export const texts = {
       recent: 'Last 5 min',
       partitions: 'Partitions',
       replication: 'Replication',
-      records: 'Offsets',
+      records: 'Records',
       size: 'Size',
       rate: 'Produced',
       cleanup: 'Cleanup policy',

@@ -105,7 +105,7 @@ export const producersColumn = (connection: string, { producers, since }: Observ
   id: 'writers',
   title: clientTexts.producedBy,
   hint: clientTexts.since(since),
-  widthPx: 120,
+  widthPx: 104,
   grows: true,
   // The rank by which columns are hidden when the table is too narrow.
   spare: 9,

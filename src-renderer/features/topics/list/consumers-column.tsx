@@ -30,7 +30,8 @@ export const topicConsumersColumn = (options: ConsumersColumnOptions): Column<To
   id: 'readers',
   title: listTexts.columns.consumers,
   hint: chooseHint(options),
-  widthPx: 170,
+  // Fits two groups and a lag.
+  widthPx: 270,
   spare: 9,
   grows: true,
   value: row => listConsumerNames(row, options).join(', ') || null,
@@ -90,7 +91,7 @@ const GroupWithLag = ({ connection, group, total }: GroupLagOnTopic & { readonly
       </PageLink>
     </span>
     {(knownRecords(total) ?? 0) > 0 && (
-      <GroupTone connection={connection} group={group} className={classes('muted', styles.usualLag)}>
+      <GroupTone connection={connection} group={group} className={classes('muted', styles.lag)}>
         {listTexts.lag(total)}
       </GroupTone>
     )}

@@ -9,7 +9,7 @@ import { classes } from '../../../widgets/classes.ts'
 import { readableDuration } from '../../../common/configs/config-value-text.ts'
 import { GroupTone } from '../../../common/monitoring/group-findings.tsx'
 import type { Marks } from '../../../common/topics/topic-marks.ts'
-import { recordsCell, recordsText, sizeText } from '../../../common/topics/topic-amounts.ts'
+import { recordsCell, sizeText } from '../../../common/topics/topic-amounts.ts'
 import { formatBytes, formatCount, formatRate, unknownText } from '../../../../src-main/shared/text/numbers.ts'
 import { formatLag } from '../../../../src-main/shared/wording/lag-text.ts'
 import { knownRecords } from '../../../../src-main/contract/lag.ts'
@@ -55,6 +55,12 @@ export function topicColumns(options: TopicColumnOptions): readonly Column<Topic
       hint: listTexts.rateHint,
       spare: 8,
     },
+    {
+      ...numberColumn('records', titles.records, 92, row => row.topic.records, formatCount),
+      hint: listTexts.recordsHint,
+      spare: 11,
+      render: row => recordsCell(row.topic),
+    },
     sizeColumn(largestBytes),
     {
       id: 'retention',
@@ -83,7 +89,7 @@ function numberColumn(
   return { id, title, widthPx, align: 'end', mono: true, value, render: row => format(value(row)) }
 }
 
-/** Shows the topic's health next to its name if there is a problem, and otherwise its record count. */
+/** Shows the topic's health next to its name if there is a problem. */
 const nameColumn = (connection: string, favourites: Marks['favourites']): Column<TopicRow> => ({
   id: 'name',
   title: titles.name,
@@ -99,7 +105,6 @@ const nameColumn = (connection: string, favourites: Marks['favourites']): Column
             <Name name={topic.name} />
           </PageLink>
         </strong>
-        {topic.health === 'ok' && topic.records !== null && <span className="muted">{recordsText(topic)}</span>}
       </span>
       {topic.health !== 'ok' && <Health health={topic.health} />}
       <FavouriteStar connection={connection} topic={topic.name} isOn={favourites.has(topic.name)} isInList />
@@ -157,7 +162,7 @@ const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
   id: 'size',
   title: titles.size,
   hint: listTexts.sizeHint,
-  widthPx: 146,
+  widthPx: 120,
   spare: 10,
   mono: true,
   value: row => row.topic.sizeBytes,
@@ -184,11 +189,6 @@ const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
   {
     ...numberColumn('replication', titles.replication, 92, row => row.topic.replicationFactor, formatCount),
     render: row => <ReplicaDots topic={row.topic} />,
-  },
-  {
-    ...numberColumn('records', titles.records, 100, row => row.topic.records, formatCount),
-    hint: listTexts.recordsHint,
-    render: row => recordsCell(row.topic),
   },
   { id: 'cleanup', title: titles.cleanup, widthPx: 124, value: row => row.topic.cleanupPolicy },
   {
