@@ -40,6 +40,12 @@ export const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
 /** A value may have a colour (`tone`), a tooltip (`hint`), a link to a page (`route`), and a button that resets a group's offset. */
 function FactValue({ fact }: { readonly fact: Fact }) {
   const { value, tone, hint, route, reset } = fact
+  if (fact.isOneLine)
+    return (
+      <span className={styles.oneLine} title={hint}>
+        <bdi>{value}</bdi>
+      </span>
+    )
   const hasResetButton = reset !== undefined
   // Next to the button, the class `cut` truncates the text, and a tooltip has all of it.
   const text = (

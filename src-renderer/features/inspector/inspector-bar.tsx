@@ -25,7 +25,8 @@ export const tabTitles: Readonly<Record<InspectorTab, string>> = { ...barTexts, 
 
 interface InspectorBarProps {
   readonly tab: InspectorTab
-  readonly headerCount: number
+  /** Undefined until a record is loaded. Zero is shown too, so that the next tab stays in place. */
+  readonly headerCount: number | undefined
   readonly onTab: (tab: InspectorTab) => void
   readonly onStep: ((step: -1 | 1) => void) | undefined
   readonly isMaximized: boolean
@@ -62,7 +63,7 @@ export function InspectorBar({ tab, headerCount, onTab, onStep, isMaximized, onM
           tabs={[
             { value: 'value', label: barTexts.value },
             { value: 'key', label: barTexts.key },
-            { value: 'headers', label: barTexts.headers, ...(headerCount === 0 ? {} : { count: headerCount }) },
+            { value: 'headers', label: barTexts.headers, ...(headerCount === undefined ? {} : { count: headerCount }) },
             { value: 'history', label: barTexts.history },
             ...rareTabs.filter(value => value === tab).map(value => ({ value, label: tabTitles[value] })),
           ]}

@@ -92,7 +92,7 @@ export function Inspector(props: InspectorProps) {
       <div className={styles.layout}>
         <InspectorBar
           tab={tab}
-          headerCount={detail?.headers.length ?? 0}
+          headerCount={detail?.headers.length}
           onTab={setTab}
           onStep={onStep}
           isMaximized={isMaximized}
@@ -109,7 +109,6 @@ export function Inspector(props: InspectorProps) {
                 <FailureState failure={detailCall.failure} onRetry={() => void detailCall.reload()} />
               )}
               {detail === undefined && detailCall.failure === undefined && <Skeleton lines={6} />}
-              {detail !== undefined && (tab === 'value' || tab === 'key') && <PoisonBanners detail={detail} />}
               {detail !== undefined && (
                 <Content
                   connection={connection}
@@ -120,11 +119,13 @@ export function Inspector(props: InspectorProps) {
                   onStats={onStats}
                 />
               )}
+              {detail !== undefined && (tab === 'value' || tab === 'key') && <PoisonBanners detail={detail} />}
             </div>
             {(tab === 'value' || tab === 'key' || tab === 'headers') && (
               <TextTools {...toolbarProps} tab={tab} detail={detail} choices={decoders} onChoices={setDecoders} />
             )}
-            {detail !== undefined && tab !== 'details' && <FactsPane detail={detail} connection={connection} />}
+            {tab !== 'details' &&
+              (detail === undefined ? <div className={styles.facts} /> : <FactsPane detail={detail} connection={connection} />)}
             <RecordActions record={record} detail={detailCall.data} choices={decoders} />
           </>
         )}

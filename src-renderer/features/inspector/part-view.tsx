@@ -56,7 +56,6 @@ function Panes(props: PanesProps) {
   const activeLink = showsTextAndBytes ? fieldLink : undefined
   return (
     <div className={styles.part}>
-      <DecodingBanners part={part} decoder={decoder} damage={props.damage} />
       <div className={styles.panes} data-both={showsTextAndBytes}>
         {!isOnlyBytes && <TextPane {...props} link={activeLink} />}
         {(props.showHex || isOnlyBytes) && (
@@ -70,6 +69,7 @@ function Panes(props: PanesProps) {
           />
         )}
       </div>
+      <DecodingBanners part={part} decoder={decoder} damage={props.damage} />
     </div>
   )
 }

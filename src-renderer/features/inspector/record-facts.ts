@@ -18,6 +18,8 @@ export interface Fact {
   readonly value: string
   readonly tone?: Tone
   readonly hint?: string
+  /** Cuts the start of a value that does not fit in the summary. */
+  readonly isOneLine?: boolean
   /** The page that the value links to. */
   readonly route?: Route | undefined
   /** Offers, next to the value, to reset a group's offset so that it replays or skips this record. */
@@ -27,9 +29,10 @@ export interface Fact {
 /** The summary that is always visible. It omits normal values; the Batch tab shows everything. */
 export function recordFacts(detail: RecordDetail, timeZone: string, connection: string, nowMs: number): Fact[] {
   const { batch } = detail
+  const position = words.position(detail.topic, detail.partition, detail.offset)
   const size = [formatBytes(measureRecord(detail)), ...(batch.compression === 'none' ? [] : [compressionText(batch)])]
   return [
-    { name: words.record, value: words.position(detail.topic, detail.partition, detail.offset) },
+    { name: words.record, value: position, hint: position, isOneLine: true },
     timestampFact(words.written, detail.timestampMs, timeZone),
     ...likelyTimeFacts(detail.timestampMs, timeZone),
     ...listAgeFacts(detail.timestampMs, nowMs),

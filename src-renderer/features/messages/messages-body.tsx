@@ -13,7 +13,7 @@ import { type RowOrder, useRowOrder } from './grid/use-row-order.ts'
 import { type SelectedRows, useRowSelection } from './grid/use-row-selection.ts'
 import { isRecordLine } from './grid/list-lines.ts'
 import { useListLines } from './grid/result-ends.tsx'
-import { NoteLine } from './grid/note-line.tsx'
+import { NoteLine, QueryNotes } from './grid/note-line.tsx'
 import { useLiveDividers } from './live/live-dividers.tsx'
 import { OpenEndContext } from './live/use-live.ts'
 import { NoRows } from './no-rows.tsx'
@@ -105,13 +105,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
   )
   return (
     <WaitsContext value={waits}>
-      {!isSet && <FormatHints connection={context.connection} topic={context.topic} rows={loadedRows} />}
       <FieldFilterBar searching={messages.searching} />
-      {isSet && <LiveTopics messages={messages} />}
-      <NoteLine messages={messages} />
-      {isSet && queryBox.scan !== null && <SetSearchNotes messages={messages} scan={queryBox.scan} waits={waits} />}
-      {queryBox.scan !== null && <UncommittedNote source={context} rows={unsortedMessages.rows} />}
-      {order.isByColumn && hasMoreRows(messages) && <Banner tone="info">{texts.grid.partlySorted(loadedRows.length)}</Banner>}
       <Rows
         messages={messages}
         columns={columns}
@@ -120,6 +114,14 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
         onStats={onStats}
         onCopyTo={row => setRecordsToCopy(hasMultiSelection ? selection.records : [row])}
       />
+      {/* Notices come and go by themselves. Below the rows, they don't move them. */}
+      <QueryNotes {...messages} />
+      {!isSet && <FormatHints connection={context.connection} topic={context.topic} rows={loadedRows} />}
+      {isSet && <LiveTopics messages={messages} />}
+      <NoteLine messages={messages} />
+      {isSet && queryBox.scan !== null && <SetSearchNotes messages={messages} scan={queryBox.scan} waits={waits} />}
+      {queryBox.scan !== null && <UncommittedNote source={context} rows={unsortedMessages.rows} />}
+      {order.isByColumn && hasMoreRows(messages) && <Banner tone="info">{texts.grid.partlySorted(loadedRows.length)}</Banner>}
       {recordsToCopy !== undefined && (
         <CopyDialog
           context={toRowContext(context, recordsToCopy[0] ?? {})}

@@ -10,7 +10,6 @@ import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { Skeleton } from '../../widgets/display/states.tsx'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
 import { runAfterMenuClosed } from '../../widgets/input/focus.ts'
-import { QueryNotes } from './grid/note-line.tsx'
 import { useAddColumn } from './grid/columns/use-add-column.ts'
 import { WithHistogram } from './histogram/histogram.tsx'
 import { MessagesBody } from './messages-body.tsx'
@@ -104,7 +103,6 @@ function OpenedMessages({ list: listState, changeList, ...props }: MessagesViewP
   return (
     <div ref={viewRef} className={styles.view}>
       <Toolbar page={props} messages={messages} columns={columns} stats={stats} onArrowDown={focusRows} />
-      <QueryNotes {...messages} />
       <FieldActionsContext value={fieldActions}>{listWithSidePanel}</FieldActionsContext>
     </div>
   )

@@ -22,7 +22,7 @@ import { hasTruncatedPreview } from './use-matching-rows.ts'
 import { KeyRejection } from '../../../common/record-history/key-rejection.tsx'
 
 /**
- * Shows banners above the message table, for example that there are no records at the requested time, or that loading more
+ * Shows banners below the message table, for example that there are no records at the requested time, or that loading more
  * failed. A search (a "scan"), the live view and normal reading each have their own banners. A "gap" is a part of the topic that the
  * rows do not cover, such as an unreachable partition. The "coverage" lists the gaps.
  */

@@ -1,4 +1,4 @@
-// What a list of several topics says above and below its rows.
+// What a list of several topics says below its rows.
 import { useMemo } from 'react'
 import { isFailedRead } from '../../../../src-main/contract/coverage.ts'
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
