@@ -66,7 +66,7 @@ test('keeps the list and the inspector in place, and shows 20 lines of a value',
     await query.fill('ORD-1 field1:ORD-1')
     await query.press('Enter')
     await expect(page.getByText('1 match in 1 topic.')).toBeVisible()
-    await expect(page.getByText('field1:ORD-1', { exact: true })).toBeVisible()
+    await expect(page.getByText('field1 is ORD-1')).toBeVisible()
     expect(await measureListTop()).toBe(listTopPx)
     await rows.first().click()
     await expect(summary).toBeVisible()
