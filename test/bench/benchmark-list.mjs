@@ -17,7 +17,11 @@ export const benchmarks = {
   'test-cluster': { file: 'test-cluster.mjs', about: 'start and reset of a test cluster', options: ['vs-release'] },
   python: { file: 'python.mjs', about: 'the pytest fixture' },
   jvm: { file: 'jvm.mjs', about: '@Brokerbench beside @EmbeddedKafka' },
-  desktop: { file: 'desktop.mjs', about: 'start and memory of the packaged app', options: ['program', 'vs-release'] },
+  desktop: {
+    file: 'desktop.mjs',
+    about: 'start, memory and everyday actions of the app',
+    options: ['program', 'topics', 'remote', 'vs-release'],
+  },
   'long-run': { file: 'long-run.mjs', about: 'memory of the packaged app during an hour of traffic', options: ['program'] },
   scan: { file: 'scan.mjs', about: 'JSON, Avro and Protobuf in the CLI, beside kcat', options: ['data', 'vs-release'] },
   search: { file: 'search.mjs', about: 'seeking and searching in the UI', options: ['vs-release'] },

@@ -35,8 +35,8 @@ const paintTime = `new Promise(resolve => {
 })`
 
 /** Resolves when the window shows three running brokers. `folder` keeps the app's files between starts. */
-export function startApp(program, folder, env) {
-  const args = ['--data', join(folder, 'data'), '--port', '0', '--registry-port', '0']
+export function startApp([program, ...appArgs], folder, env, { port = 0, registryPort = 0 } = {}) {
+  const args = [...appArgs, '--data', join(folder, 'data'), '--port', String(port), '--registry-port', String(registryPort)]
   return launch({ program, args, folder, env, title: 'Brokerbench' }, async reach => {
     const sidebar = await reach(sidebarTime)
     const brokers = await reach(brokersTime)

@@ -1,4 +1,4 @@
-// Start and memory of the packaged app, beside a blank Electron app.
+// Start and memory of the packaged app, beside a blank Electron app, and everyday actions in the window.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -7,26 +7,31 @@ import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
 import { findDisplay } from '../setup/requirements.mjs'
 import { startDisplay } from '../setup/suites.mjs'
 import { startApp, startBlankApp } from './desktop-app.mjs'
+import { measureActions } from './desktop/actions.mjs'
 import { findMedians, repeat } from '../helpers/benchmarks/measure.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
 /** V8 returns the garbage of the start when a thread has become quiet, or after 100 s. The blank app has none. */
 const idleAfterMs = { first: 30_000, ours: 120_000, blank: 10_000 }
 
-export const caption = 'uses a virtual display.'
-export const parts = { starts }
+export const caption = 'uses a virtual display without a GPU. The actions are on 27 topics with 72,000 records.'
+export const parts = { starts, actions: measureActions }
 
 /** Returns functions that start the app and a blank one. Each takes the folder that keeps its files between starts. */
 export async function prepare(run) {
   const xvfb = findDisplay()
   const electron = findElectron({ say })
   for (const { reason } of [xvfb, electron]) if (reason) throw new Error(reason)
-  const program = run.options.program ?? packageApp(run.checkout, dirname(electron.path), createFolder(run))
+  let { program } = run.options
+  const findProgram = () => (program ??= packageApp(run.checkout, dirname(electron.path), createFolder(run)))
+  // Packaging takes longer than the actions, and does not affect them.
+  const unpackaged = program === undefined ? [electron.path, run.checkout] : [program]
   const display = xvfb.path && (await startDisplay(xvfb.path))
   run.defer(() => display?.stop())
   const env = display ? { DISPLAY: display.display } : {}
   return {
-    startOurs: folder => startApp(program, folder, env),
+    startOurs: folder => startApp([findProgram()], folder, env),
+    startUnpackaged: (folder, ports) => startApp(unpackaged, folder, env, ports),
     startBlank: folder => startBlankApp(electron.path, join(folder, 'blank'), env),
   }
 }
@@ -55,7 +60,6 @@ async function starts(run, { startOurs, startBlank }) {
     return {
       'from the click to the window, s': ours.window.ms / 1_000,
       '… the first time': first.window.ms / 1_000,
-      '… to three running brokers': ours.brokers.ms / 1_000,
       'idle memory with mapped files, MB': ours.memory.totalMb,
       '… private memory beyond a blank Electron app': ours.memory.privateMb - blank.memory.privateMb,
     }

@@ -116,7 +116,7 @@ export function createEncoder(format, schemaId = 1) {
   return order => Buffer.concat([header, protobufType.encode(protobufType.fromObject(order)).finish()])
 }
 
-async function registerSchema(registry, topic, format) {
+export async function registerSchema(registry, topic, format) {
   const response = await fetch(`${registry}/subjects/${topic}-value/versions`, {
     method: 'POST',
     headers: { 'content-type': 'application/vnd.schemaregistry.v1+json' },

@@ -26,6 +26,14 @@ const optionTable = {
   minutes: { ...positiveNumber, value: 'N', about: 'stay on the Overview this long, whatever the scale; 30 by default' },
   conditions: conditionsOption,
   data: { value: 'DIR', about: 'keep the topics in DIR for later runs', parse: resolve },
+  topics: {
+    value: 'N',
+    about: 'use this many topics; 27 by default',
+    expected: 'a whole number from 8',
+    isValid: text => /^\d+$/.test(text) && Number(text) >= 8,
+    parse: Number,
+  },
+  remote: { about: 'use a cluster behind a link with 50 Mbit/s and a round trip of 50 ms' },
   program: { value: 'PATH', about: 'measure an installed app', expected: 'an existing file', isValid: existsSync },
 }
 
