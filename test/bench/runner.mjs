@@ -49,6 +49,7 @@ async function runBenchmark({ name, file, options }, scratch) {
     sides.set(side.name, (await measureSide(`${name} on ${side.name}`, prepare, selected, run).catch(reportFailure)) ?? {})
     await cleanUp()
   }
+  if (options['vs-release']) sides.set('ratio', divideFigures(...sides.values()))
   const peak = otherLoad.stop()
   const command = `npm run bench -- ${name}${options['vs-kafka'] ? ' --vs-kafka' : ''}`
   const section = `${`\`${command}\` ${caption}`.trim()}\n\n${formatTable(sides)}`
@@ -59,6 +60,12 @@ async function runBenchmark({ name, file, options }, scratch) {
   else if (peak.percent > idleLimitPercent)
     reportFailure(`Not written: the machine was not idle. Stop ${peak.program}, and retry.`)
   else writeSection(name, section)
+}
+
+/** Rows with several columns get no ratio. */
+function divideFigures(ours, theirs) {
+  const ratios = Object.entries(ours).map(([label, figure]) => [label, figure / theirs[label]])
+  return Object.fromEntries(ratios.filter(([, ratio]) => Number.isFinite(ratio)))
 }
 
 function writeSection(name, section) {
