@@ -52,6 +52,7 @@ export function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Dec
     spans: guardMethod(decoding.spans.bind(decoding), throwSkipped),
     compact: guardMethod(decoding.compact.bind(decoding), throwSkipped),
     isBinary: guardMethod(decoding.isBinary.bind(decoding), () => true),
+    isHexDump: guardMethod(decoding.isHexDump.bind(decoding), () => false),
     isUnreadable: guardMethod(decoding.isUnreadable.bind(decoding), () => true),
   }
 }

@@ -1,6 +1,7 @@
 // Decoders for binary values without a schema: the hex dump, UUIDs, and big-endian numbers as Kafka's serializers write them.
 // `recognise` returns why the bytes look like the format, or undefined if they don't.
 import { dashedUuid, hexOf } from '../../base/hex.ts'
+import { previewCharsMax } from '../../contract/limits.ts'
 import { DecodeError, checkShownChars, type Decoder } from './decoder.ts'
 import { hasControlBytes } from './text.ts'
 import { shortestFloat32 } from './value-text.ts'
@@ -26,7 +27,7 @@ export const hex: Decoder = {
     hasControlBytes(bytes.subarray(0, 1_024)) ? 'binary data' : 'binary data, or text in another encoding than UTF-8',
   decode: hexDump,
   decodeStart: (bytes, charsMax) => hexDump(bytes.subarray(0, Math.ceil(charsMax / lineChars) * bytesPerLine)),
-  preview: bytes => spacedHex(bytes),
+  preview: bytes => spacedHex(bytes.subarray(0, previewCharsMax)),
 }
 
 /** Returns the digits of a hex dump, without its offsets, spaces and characters. */

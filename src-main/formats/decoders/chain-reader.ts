@@ -79,6 +79,7 @@ export function createChainReader(finalReader: PartReader, steps: readonly strin
     compact: (bytes, context) => finalReader.compact(runChain(bytes, steps), context),
     // Binary means that the decoded text differs from the stored bytes read as UTF-8, which any step causes.
     isBinary: () => true,
+    isHexDump: () => false,
     isUnreadable(bytes, context) {
       try {
         return finalReader.isUnreadable(runChain(bytes, steps), context)

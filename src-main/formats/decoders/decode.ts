@@ -178,6 +178,10 @@ export function decodeFormatted(bytes: Uint8Array, choice: DecoderOrName, topicD
   return guardDecoder(decoder, () => decoder.decode(bytes))
 }
 
+/** Whether `decodeFormatted` would return a hex dump. */
+export const isHexDump = (bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[]): boolean =>
+  chooseDecoder(bytes, wholeValue, choice, topicDecoders).decoder === hex
+
 /** The whole text in compact form. Throws DecodeError. */
 export function decodeCompact(bytes: Uint8Array, choice: DecoderOrName, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''

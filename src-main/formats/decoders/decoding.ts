@@ -56,6 +56,8 @@ export interface Decoding extends PoisonCheck {
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** True when an export must keep the bytes instead of the text: they are shown in hex, or in a guessed format that could lose data. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
+  /** True only if `text` would return a hex dump of the stored bytes. */
+  isHexDump(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** Notes to the user about doubtful formats in the prepared records. */
   hints(): readonly FormatHint[]
   /**
@@ -127,6 +129,7 @@ export interface PartReader {
   compact(bytes: Uint8Array, context: RecordContext | undefined): string
   isBinary(bytes: Uint8Array, context: RecordContext | undefined): boolean
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
+  isHexDump(bytes: Uint8Array, context: RecordContext | undefined): boolean
 }
 
 /** What the inner decoding keeps for either the keys or the values. */

@@ -141,6 +141,7 @@ function combineReaders(
     spans: (part, bytes, context) => readers[part].spans(bytes, context),
     compact: (part, bytes, context) => readers[part].compact(bytes, context),
     isBinary: (part, bytes, context) => readers[part].isBinary(bytes, context),
+    isHexDump: (part, bytes, context) => readers[part].isHexDump(bytes, context),
     isUnreadable: (part, bytes, context) => readers[part].isUnreadable(bytes, context),
   }
 }

@@ -7,7 +7,7 @@ import { otherEncodings } from '../../contract/text-encodings.ts'
 import type { DecodedPart, Preview } from '../../contract/views/records.ts'
 import { isChain, parseChain } from './chain.ts'
 import { createChainReader } from './chain-reader.ts'
-import { decodeCompact, decodePart, decodeFormatted, detectDecoder, partSpans, decodePreview } from './decode.ts'
+import { decodeCompact, decodePart, decodeFormatted, detectDecoder, isHexDump, partSpans, decodePreview } from './decode.ts'
 import { isShownAsPlainText } from './detect-plain-text.ts'
 import { hasInternalDecoder } from './internal-topics.ts'
 import type { RecordContext } from '../log-record.ts'
@@ -89,6 +89,7 @@ function createSingleReader(options: PartReaderOptions): PartReader {
       return decodeCompact(bytes, resolveChosenDecoder(options), listTopicDecoders(options, bytes, context))
     },
     isBinary: (bytes, context) => !isText(bytes, context),
+    isHexDump: (bytes, context) => isHexDump(bytes, resolveChosenDecoder(options), listTopicDecoders(options, bytes, context)),
     isUnreadable: (bytes, context) =>
       !isText(bytes, context) && (isLossyGuess(options, bytes, context) || isShownAsHex(options, bytes, context)),
   }

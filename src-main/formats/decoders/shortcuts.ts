@@ -106,6 +106,7 @@ export function withEnvelopes(
       return envelope?.identify(bytes, 0, bytes.length) ?? reader.identifySchema(bytes, context)
     },
     isBinary: (bytes, context) => findEnvelope(bytes, context) !== undefined || reader.isBinary(bytes, context),
+    isHexDump: (bytes, context) => findCachedDecoder(bytes, context) === undefined && reader.isHexDump(bytes, context),
     isUnreadable(bytes, context) {
       const hasCachedDecoder = bytes.length <= fastPreviewBytesMax && findCachedDecoder(bytes, context) !== undefined
       return !hasCachedDecoder && reader.isUnreadable(bytes, context)

@@ -81,6 +81,7 @@ export function customReader(
       const decoded = decodeOrThrow(bytes, context)
       return decoded.kind === 'bytes' ? autoReader.compact(decoded.bytes, context) : Buffer.from(decoded.bytes).toString('utf8')
     },
+    isHexDump: () => false,
     isUnreadable(bytes, context) {
       const decoded = getOutcome(bytes, context)
       return decoded instanceof DecodeError || (decoded.kind === 'bytes' && autoReader.isUnreadable(decoded.bytes, context))

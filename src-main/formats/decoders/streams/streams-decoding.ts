@@ -75,6 +75,7 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
     spans: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) === undefined ? inner.spans(part, bytes, context) : 'it is in a format of Kafka Streams',
     isBinary: (part, bytes, context) => wrapping.unwrap(part, bytes) !== undefined || inner.isBinary(part, bytes, context),
+    isHexDump: (part, bytes, context) => wrapping.unwrap(part, bytes) === undefined && inner.isHexDump(part, bytes, context),
     // An export writes the raw bytes of an unreadable part. A wrapped part needs that, because an import could not rebuild it from JSON.
     isUnreadable: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) !== undefined || inner.isUnreadable(part, bytes, context),

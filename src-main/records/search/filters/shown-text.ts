@@ -9,7 +9,7 @@ import type { LogRecord } from '../../../formats/log-record.ts'
 import type { RecordFilter } from './combine-filters.ts'
 import type { HexBytes } from '../../../shared/text/hex-bytes.ts'
 import { type Needle, needleSearch } from '../screens/needle-search.ts'
-import { compilePlainValueTextTest } from '../screens/plain-records.ts'
+import { classifyNeedle, compilePlainValueTextTest } from '../screens/plain-records.ts'
 import type { RecordFields } from '../record-fields.ts'
 import { includesBytes } from './hex-operand.ts'
 import { extractHex } from '../../../formats/decoders/binary.ts'
@@ -25,6 +25,8 @@ export interface TextTest {
   readonly provesAbsence?: AbsenceTest | undefined
   /** An optional shortcut that also avoids reading the bytes as text. */
   readonly rulesOutValue?: ValueScreen | undefined
+  /** An optional shortcut that avoids building a hex dump. */
+  readonly rulesOutHexDump?: HexDumpScreen | undefined
 }
 
 /** Proves, without decoding a key or value, that no decoded form of it can match. `raw` is its bytes as UTF-8. */
@@ -75,6 +77,21 @@ export function createValueScreen(needle: Needle | undefined, fields: RecordFiel
   }
 }
 
+/** Returns true only if a hex dump of these bytes cannot match. `raw` is the bytes as UTF-8. */
+type HexDumpScreen = (bytes: Uint8Array, raw: string) => boolean
+
+const unicodeEscape = /\\u[\da-f]{4}/i
+
+/** A word that does not look like hex digits can only be in a dump's column of characters, which shows the bytes themselves. */
+export function createHexDumpScreen(needle: Needle | undefined): HexDumpScreen | undefined {
+  if (needle === undefined) return undefined
+  const text = Buffer.from(needle.bytes).toString('latin1')
+  // A dump is also searched with its escapes resolved, such as `\/` and `\u0041`.
+  if (classifyNeedle(needle, text).mayBeInHexDump || text.includes('/')) return undefined
+  const createSearch = needleSearch(needle)
+  return (bytes, raw) => createSearch(bytes)(0) >= bytes.length && !unicodeEscape.test(raw)
+}
+
 const utf8Decoder = new TextDecoder('utf-8')
 
 /** The returned predicate throws DecodeError if nothing matched and some part couldn't be decoded. */
@@ -106,7 +123,7 @@ export function matchesAnyShownForm(
   bytes: Uint8Array | null,
   record: LogRecord,
   decoding: Decoding,
-  { test, dependsOnLayout, hexId, provesAbsence, rulesOutValue }: TextTest,
+  { test, dependsOnLayout, hexId, provesAbsence, rulesOutValue, rulesOutHexDump }: TextTest,
 ): boolean {
   if (bytes === null || bytes.length === 0) return false
   if (part === 'value' && rulesOutValue?.(bytes, record) === true) return false
@@ -117,6 +134,7 @@ export function matchesAnyShownForm(
   if (part !== 'header' && provesAbsence?.(part, record, raw) === true) return false
   const preview = decoding.preview(part, bytes, record)
   if (matchesPreview(test, preview.text)) return true
+  if (preview.decoder === 'hex' && rulesOutHexDump?.(bytes, raw) === true && decoding.isHexDump(part, bytes, record)) return false
   const text = decoding.text(part, bytes, record)
   // After a step such as `gunzip`, a hex dump shows other bytes than the stored ones.
   if (hexId !== undefined && preview.decoder === 'hex' && extractHex(text).includes(hexId.digits)) return true

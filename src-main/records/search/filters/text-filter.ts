@@ -23,7 +23,14 @@ import { compileKeyMatcher } from './key-matcher.ts'
 import type { RecordFields } from '../record-fields.ts'
 import { anyScreen, everyScreen, type Screen } from '../screens/raw-screen.ts'
 import { requiredText } from '../screens/required-text.ts'
-import { createAbsenceTest, createShownTextMatcher, createValueScreen, matchesAnyShownForm, type TextTest } from './shown-text.ts'
+import {
+  createAbsenceTest,
+  createHexDumpScreen,
+  createShownTextMatcher,
+  createValueScreen,
+  matchesAnyShownForm,
+  type TextTest,
+} from './shown-text.ts'
 import { foldPattern } from '../../../shared/text/fold-case.ts'
 import { hasHexPrefix, type HexBytes } from '../../../shared/text/hex-bytes.ts'
 
@@ -72,6 +79,7 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
     // A shortcut: a key or value need not be decoded if neither its bytes nor any of its fields contain the needle.
     provesAbsence: createAbsenceTest(needleScreen, fields),
     rulesOutValue: createValueScreen(needleScreen, fields),
+    rulesOutHexDump: createHexDumpScreen(needleScreen),
   })
 
   // 2. As another encoding of the key, such as the integer 42 for the word `42`.

@@ -79,7 +79,7 @@ const onlyHexDigitsAndSigns = /^[\da-f+-]*$/i
 const outsideVisibleAscii = /[^!-~]/
 
 /** Binary data is shown as a hex dump or as a number. This tells whether the needle could be found there, although the bytes lack it. */
-function classifyNeedle({ isJsonName }: Needle, needleText: string): { mayBeInHexDump: boolean; mayBeInNumber: boolean } {
+export function classifyNeedle({ isJsonName }: Needle, needleText: string): { mayBeInHexDump: boolean; mayBeInNumber: boolean } {
   // A search for the name of a JSON field can match only in JSON.
   if (isJsonName === true) return { mayBeInHexDump: false, mayBeInNumber: false }
   // A hex dump shows a dot for each unprintable byte.
