@@ -131,10 +131,23 @@ const loadFileHandlers = withWorkbench(async () => (await import('./handlers/fil
 const loadMonitoringHandlers = withWorkbench(async () => (await import('./handlers/monitoring-handlers.ts')).monitoringHandlers)
 const loadRecordHandlers = withWorkbench(async () => (await import('./handlers/record-handlers.ts')).recordHandlers)
 
+/** A user who is about to open a topic needs the handlers for records as well as a worker. */
+async function loadAppHandlersWithPreload(context: ApiContext): Promise<HandlersOf<'app'>> {
+  const handlers = await loadAppHandlers(context)
+  return {
+    ...handlers,
+    async 'app.prepareWorker'(input, callContext) {
+      const result = await handlers['app.prepareWorker'](input, callContext)
+      await loadRecordHandlers(context)
+      return result
+    },
+  }
+}
+
 /** Loads the handlers for each prefix of the contract. This does not compile if an operation has no handler. */
 const loaders: { readonly [P in Exclude<Prefix, 'testCluster'>]: Loader<HandlersOf<P>> } = {
   access: withWorkbench(async () => (await import('./handlers/access-handlers.ts')).accessHandlers),
-  app: loadAppHandlers,
+  app: oncePer(loadAppHandlersWithPreload),
   applications: loadMonitoringHandlers,
   changes: withWorkbench(async () => (await import('./handlers/change-handlers.ts')).changeHandlers),
   cluster: loadClusterHandlers,

@@ -8,12 +8,13 @@ export type CodeEditor = MonacoModule.editor.IStandaloneCodeEditor
 export type EditorOptions = MonacoModule.editor.IStandaloneEditorConstructionOptions
 
 let loading: Promise<Monaco> | undefined
-let loaded: Monaco | undefined
+/** Set once the first editor is being created. That one takes far longer than later ones. */
+let inUse: Monaco | undefined
 
 /** Loads Monaco on first use. After a failure, the next call retries. */
-export function loadMonaco(): Promise<Monaco> {
+function loadMonaco(): Promise<Monaco> {
   loading ??= import('./monaco-parts.ts').then(
-    ({ monaco }) => (loaded = monaco),
+    ({ monaco }) => monaco,
     (error: unknown) => {
       loading = undefined
       throw error
@@ -22,20 +23,32 @@ export function loadMonaco(): Promise<Monaco> {
   return loading
 }
 
-/** Monaco, or undefined while it is loading. Show plain text until then. */
+/**
+ * Loads Monaco after the next frame has been painted, so that it does not delay that frame. Returns a function that cancels the callback.
+ * If Monaco cannot be loaded, the plain text stays.
+ */
+function loadAfterPaint(onLoaded?: (monaco: Monaco) => void): () => void {
+  let isCancelled = false
+  const load = async () => {
+    const monaco = isCancelled ? undefined : await loadMonaco().catch(() => undefined)
+    if (monaco !== undefined && !isCancelled) onLoaded?.(monaco)
+  }
+  requestAnimationFrame(() => setTimeout(() => void load()))
+  return () => void (isCancelled = true)
+}
+
+/** Monaco, or undefined while it is loading and in the first frame of the first editor. Show plain text until then. */
 export function useMonaco(): Monaco | undefined {
-  const [monaco, setMonaco] = useState(loaded)
-  useEffect(() => {
-    if (monaco !== undefined) return undefined
-    let isUnmounted = false
-    // If Monaco cannot be loaded, the plain text stays.
-    loadMonaco().then(
-      found => !isUnmounted && setMonaco(found),
-      () => undefined,
-    )
-    return () => void (isUnmounted = true)
-  }, [monaco])
+  const [monaco, setMonaco] = useState(inUse)
+  useEffect(() => (monaco === undefined ? loadAfterPaint(loaded => setMonaco((inUse = loaded))) : undefined), [monaco])
   return monaco
+}
+
+/** Returns a function to call when the user is likely to need an editor soon. Monaco is then loaded, but not before `canLoad`. */
+export function useMonacoPreload(canLoad: boolean): () => void {
+  const [isWanted, setWanted] = useState(loading !== undefined)
+  useEffect(() => (isWanted && canLoad ? loadAfterPaint() : undefined), [isWanted, canLoad])
+  return () => setWanted(true)
 }
 
 export const createCommonOptions = (): EditorOptions => ({

@@ -8,7 +8,7 @@ import * as tabs from '../../src-renderer/navigation/tabs.ts'
 import { filterState, TabScopeContext, useTabStates } from '../../src-renderer/tab-state/tab-state.ts'
 import { row } from '../helpers/data/record-rows.ts'
 import { foreignConnection } from './harness/connections.ts'
-import { neverRespond } from './harness/fake-bridge.ts'
+import { failWith, neverRespond } from './harness/fake-bridge.ts'
 import { renderComponent } from './harness/render.tsx'
 import { describeTopic } from './harness/topics.ts'
 
@@ -27,9 +27,8 @@ function ActivePage() {
   )
 }
 
-async function openSearch() {
-  tabs.openPage({ ...orders, shown: { query: 'paid' } })
-  const rendered = await renderComponent(
+function renderActivePage() {
+  return renderComponent(
     <ActivePage />,
     {
       'topics.detail': { ...describeTopic('orders', 1), topicId: 'first' },
@@ -48,9 +47,24 @@ async function openSearch() {
     },
     { connections: [foreignConnection] },
   )
+}
+
+async function openSearch() {
+  tabs.openPage({ ...orders, shown: { query: 'paid' } })
+  const rendered = await renderActivePage()
   await rendered.user.click(await findKey(1))
   return { ...rendered, tabId: tabs.useTabs.getState().activeId! }
 }
+
+it('checks for dead-letter records only when it is no longer waiting for the first rows', async () => {
+  tabs.openPage(orders)
+  const { bridge } = await renderActivePage()
+  await waitFor(() => expect(bridge.isRunning('records.open')).toBe(true))
+  expect(bridge.inputs('deadLetters.probe')).toEqual([])
+  bridge.respond({ 'records.open': failWith({ code: 'BAD_INPUT', message: 'no such partition' }) })
+  act(() => tabs.openPage({ ...orders, at: { kind: 'record', partition: 0, offset: 1 } }))
+  await waitFor(() => expect(bridge.inputs('deadLetters.probe')).toHaveLength(1))
+})
 
 it('keeps searching in an unmounted tab, independently of another tab of the topic, until it is closed', async () => {
   const { bridge, tabId } = await openSearch()

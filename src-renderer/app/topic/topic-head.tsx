@@ -33,10 +33,12 @@ interface TopicHeadProps {
   readonly route: RouteOf<'topic'>
   readonly detail: TopicDetail | undefined
   readonly groupsBadge: TabBadge | undefined
+  /** The first rows are being read. Schemas and dead-letter records are looked up afterwards, so that they don't delay them. */
+  readonly isAwaitingRows: boolean
 }
 
 /** The header of a topic's page: its name, its tabs, its size and rate, the Produce button and its menu, on one line. */
-export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
+export function TopicHead({ route, detail, groupsBadge, isAwaitingRows }: TopicHeadProps) {
   const { connection, topic, view } = route
   const { favourites } = useTopicMarks(connection)
   const moments = useLastKeyMoments()
@@ -44,8 +46,8 @@ export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
   const topicNames = useMemo(() => outlines?.map(({ name }) => name), [outlines])
   const readOnlyReason = useReadOnlyReason(connection)
   const produce = () => openPage({ kind: 'produce', connection, topic })
-  const schemaEntries = useSchemaEntries(connection, topic)
-  const showsDeadLetterTab = useHasDeadLetters(connection, topic) || view === 'dead-letters'
+  const schemaEntries = useSchemaEntries(connection, topic, isAwaitingRows)
+  const showsDeadLetterTab = useHasDeadLetters(connection, topic, isAwaitingRows) || view === 'dead-letters'
   const tabs = views
     .filter(({ value }) => value !== 'dead-letters' || showsDeadLetterTab)
     .map(tab => (tab.value === 'consumers' ? { ...tab, badge: groupsBadge } : tab))
@@ -77,9 +79,13 @@ export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
 }
 
 /** Checks whether the topic contains dead-letter records. It keeps polling only while the topic is empty or unreachable. */
-function useHasDeadLetters(connection: string, topic: string): boolean {
+function useHasDeadLetters(connection: string, topic: string, isDeferred: boolean): boolean {
   const [isPolling, setPolling] = useState(false)
-  const { data: content, failure } = useCall('deadLetters.probe', { connection, topic }, isPolling ? { refreshMs: 5_000 } : {})
+  const { data: content, failure } = useCall(
+    'deadLetters.probe',
+    isDeferred ? null : { connection, topic },
+    isPolling ? { refreshMs: 5_000 } : {},
+  )
   const isTransientFailure = failure?.code === 'UNREACHABLE' || failure?.retriable === true
   const shouldPoll = content === undefined ? isTransientFailure : content === 'empty'
   if (isPolling !== shouldPoll) setPolling(shouldPoll)
@@ -115,9 +121,9 @@ function TopicFigures({ connection, detail }: TopicFiguresProps) {
 const listedSubjectsMax = 10
 
 /** Menu entries for the subjects that belong to a topic, judging by their names, such as `orders-value` and `orders-shop.Order`. */
-function useSchemaEntries(connection: string, topic: string): MenuEntry[] {
+function useSchemaEntries(connection: string, topic: string, isDeferred: boolean): MenuEntry[] {
   const hasRegistry = (useConnection(connection)?.registry ?? null) !== null
-  const subjects = useCall('registry.subjects', hasRegistry ? { connection } : null).data
+  const subjects = useCall('registry.subjects', hasRegistry && !isDeferred ? { connection } : null).data
   if (!subjects) return []
   const topicSubjects = subjects.filter(subject => topicOfSubject(subject, name => name === topic) !== undefined)
   const toEntry = (label: string, subject: string) => ({ label, run: () => openPage({ kind: 'subject', connection, subject }) })

@@ -47,15 +47,22 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
   const timesRecreated = useTimesRecreated(detail.data)
   // `route.seek` is a record that the Storage view looks up on disk. The view starts afresh for each such record.
   const storageViewKey = JSON.stringify(route.seek ?? null)
-  const [listStatus, setListStatus] = useState<ListStatus>({ isEmpty: false, isCramped: false })
+  const [listStatus, setListStatus] = useState<ListStatus>({ isSettled: false, isEmpty: false, isCramped: false })
   const reportListStatus = useCallback(
     (flag: keyof ListStatus, isSet: boolean) => setListStatus(it => ({ ...it, [flag]: isSet })),
     [],
   )
+  const [isAwaitingRows, setAwaitingRows] = useState(true)
+  if (isAwaitingRows && (view !== 'messages' || listStatus.isSettled)) setAwaitingRows(false)
   return (
     <div className={topicStyles.dropArea} {...importDropProps(connection, topic)}>
       <Page label={topic}>
-        <TopicHeader route={route} detail={detail.data} isGone={detail.failure?.code === 'NOT_FOUND'} />
+        <TopicHeader
+          route={route}
+          detail={detail.data}
+          isGone={detail.failure?.code === 'NOT_FOUND'}
+          isAwaitingRows={isAwaitingRows}
+        />
         <TopicTransfer route={route} />
         {(view === 'partitions' || view === 'consumers') && <TopicClients connection={connection} topic={topic} />}
         {(view === 'messages' || view === 'keys') && <ScanCache connection={connection} topic={topic} />}
@@ -96,16 +103,22 @@ interface TopicHeaderProps {
   readonly route: TopicRoute
   readonly detail: TopicDetail | undefined
   readonly isGone: boolean
+  readonly isAwaitingRows: boolean
 }
 
 /** Polls the diagnosis in a component of its own, so that a response does not re-render the views of the page. */
-function TopicHeader({ route, detail, isGone }: TopicHeaderProps) {
+function TopicHeader({ route, detail, isGone, isAwaitingRows }: TopicHeaderProps) {
   const { connection, topic, view } = route
   const diagnosis = useTopicDiagnosis(route)
   const note = useTopicMarks(connection).notes.get(topic)
   return (
     <>
-      <TopicHead route={route} detail={detail} groupsBadge={diagnosis && createGroupsBadge(diagnosis)} />
+      <TopicHead
+        route={route}
+        detail={detail}
+        groupsBadge={diagnosis && createGroupsBadge(diagnosis)}
+        isAwaitingRows={isAwaitingRows}
+      />
       {note !== undefined && <TopicNote route={route} note={note} />}
       {isGone && <TopicGone route={route} />}
       {diagnosis !== undefined && (

@@ -1,8 +1,10 @@
 import { createContext, useContext, useLayoutEffect } from 'react'
 import { useIsActiveTab } from '../../bridge/active.ts'
 
-/** What a topic's page needs to know about its list of records, to decide whether to show the everyday questions. */
+/** What a topic's page needs to know about its list of records. */
 export interface ListStatus {
+  /** The first rows have arrived, or the list is not waiting for any. */
+  readonly isSettled: boolean
   readonly isEmpty: boolean
   /** The inspector is below the list, so height is scarce. */
   readonly isCramped: boolean

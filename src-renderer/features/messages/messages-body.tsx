@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useState } from 'react'
+import { useReportListStatus } from '../../common/monitoring/list-status.ts'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useComparePair } from '../../common/records/compare-pair.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
@@ -72,6 +73,7 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
     () => (earlierRows === undefined ? loadedRows : [...loadedRows, ...earlierRows]),
     [loadedRows, earlierRows],
   )
+  useReportListStatus('isSettled', !isPaging || pager.asOfMs > 0 || pager.failure !== null)
   const isSet = 'topics' in context
   const hasWaits = isSet && (queryBox.scan !== null || isCleared)
   const waits = useMemo(() => measureWaits(hasWaits ? unsortedMessages.rows : []), [hasWaits, unsortedMessages.rows])

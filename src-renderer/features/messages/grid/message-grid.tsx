@@ -12,7 +12,7 @@ import {
 import { ArrowDown, ArrowUp } from 'lucide-react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
-import { loadMonaco } from '../../../editor/monaco.ts'
+import { useMonacoPreload } from '../../../editor/monaco.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { ContextMenu, type MenuEntry } from '../../../widgets/controls/menu.tsx'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
@@ -111,6 +111,8 @@ export function MessageGrid(props: MessageGridProps) {
   const onKeyDown = useMessageRowNavigation({ ...props, view, selectedIndex, hasMultiSelection: props.selectedKeys !== null })
   useReportVisibleTimes(props, view)
   useRevealContext(props, view)
+  // A user who points at the list is likely to open a record soon.
+  const prepareInspector = useMonacoPreload(lines.length > 0)
   // The menu key sends its event to the grid, not to a row.
   const targetSelectedRow = (event: MouseEvent) => {
     if ((event.target as Element).closest('[data-divider]') !== null) return event.preventDefault()
@@ -258,6 +260,3 @@ const EndButton = ({ isAbove, newCount, onClick }: EndButtonProps) => (
     {isAbove ? <ArrowUp aria-hidden /> : <ArrowDown aria-hidden />} {newCount > 0 ? words.new(newCount) : words.end}
   </Button>
 )
-
-/** Preloads the editor, because a user who points at the list is likely to open a record soon. */
-const prepareInspector = (): void => void loadMonaco().catch(() => undefined)
