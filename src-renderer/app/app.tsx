@@ -75,7 +75,7 @@ export function App() {
   useStream('connections.watch', { includesPractice: true }, connections =>
     useConnections.setState({ connections, isKnown: true }),
   )
-  useStream('local.watch', undefined, local => useLocalCluster.setState({ local }))
+  useStream('local.watch', { skipsDelays: true }, local => useLocalCluster.setState({ local }))
   useStream('app.notices', undefined, notice => {
     if (notice.atMs >= openedAtMs) showNotice(notice)
   })

@@ -13,6 +13,7 @@ import { formatCount, formatDuration } from '../../src-main/shared/text/numbers.
 import { useNow } from '../widgets/display/states.tsx'
 import { TimeZoneSelect } from '../widgets/controls/time-zone-select.tsx'
 import { useLink } from '../bridge/bridge.ts'
+import { useLatest } from '../bridge/use-stream.ts'
 import { useCurrentConnection } from './current-connection.ts'
 import { texts } from './texts.ts'
 import { WatchStatus } from './watch-status.tsx'
@@ -98,11 +99,14 @@ function Rates({ status }: { readonly status: ClusterStatus }) {
       <span title={words.readHint}>{words.read(formatCount(status.recordsReadPerSecond))}</span>
     </>
   )
-  return hasActiveFault ? <WhileFresh asOfMs={status.asOfMs}>{rates}</WhileFresh> : rates
+  return hasActiveFault ? <WhileFresh connection={status.connection}>{rates}</WhileFresh> : rates
 }
 
-function WhileFresh({ asOfMs, children }: { readonly asOfMs: number; readonly children: ReactNode }) {
-  const ageMs = useNow(1_000) - asOfMs
+function WhileFresh({ connection, children }: { readonly connection: string; readonly children: ReactNode }) {
+  // The shared status has the time of the last change, and not that of the last poll.
+  const asOfMs = useLatest('cluster.status', { connection }).data?.asOfMs
+  const nowMs = useNow(1_000)
+  const ageMs = nowMs - (asOfMs ?? nowMs)
   return ageMs > outdatedAfterMs ? <span className="warn cut">● {words.heldUp(formatDuration(ageMs))}</span> : children
 }
 

@@ -10,6 +10,8 @@ const retryAfterMs = 1_500
 const renderIntervalMs = 250
 
 interface ListState {
+  readonly asOfMs: number
+  readonly missing: readonly string[]
   readonly failure: Failure | undefined
   /** False until the first response is complete. */
   readonly isWhole: boolean
@@ -92,7 +94,7 @@ export class SharedList<Part, List extends ListState> {
         failingSinceMs ??= performance.now()
         // A transient failure is shown only if it persists.
         const isLasting = !isTransient(failure) || performance.now() - failingSinceMs >= retryForMs
-        if (isLasting) this.#publishFailure(watch, failure)
+        if (isLasting) this.#publishFailure(watch, failure, Date.now() - (performance.now() - failingSinceMs))
         // Retrying cannot help if the connection no longer exists.
         if (failure.code === 'NOT_FOUND') return
       }
@@ -101,9 +103,11 @@ export class SharedList<Part, List extends ListState> {
   }
 
   /** Attaches the failure to the last known list, or to an empty one. */
-  #publishFailure(watch: Watch<List>, failure: Failure): void {
+  #publishFailure(watch: Watch<List>, failure: Failure, failedAtMs: number): void {
     const list = watch.latest ?? this.#source.createBuilder().current()
-    publish(watch, { ...list, failure })
+    // Only changes are sent, so a list was current for as long as its stream reported no problem.
+    const wasCurrent = list.isWhole && list.failure === undefined && list.missing.length === 0
+    publish(watch, { ...list, failure, asOfMs: wasCurrent ? failedAtMs : list.asOfMs })
   }
 
   /** Reads one stream to its end. The very first message is published at once, and later ones after `renderIntervalMs`. */

@@ -7,7 +7,7 @@ import { GroupListBuilder, type GroupName, type WatchedGroups } from './group-li
 import { SharedList, useSharedList } from './shared-list.ts'
 
 const sharedGroups = new SharedList({
-  open: (connection, signal) => bridge.stream('groups.watch', { connection }, signal),
+  open: (connection, signal) => bridge.stream('groups.watch', { connection, onlyChanges: true }, signal),
   createBuilder: () => new GroupListBuilder(),
 })
 
@@ -17,7 +17,7 @@ export const useGroupsSelector = <T>(connection: string | null, select: (list: W
   return useSharedList(sharedGroups, connection, select, isPaused)
 }
 
-/** Undefined before the first response. The component renders again after every poll, so prefer one of the narrower hooks. */
+/** Undefined before the first response. The component renders again after every change, so prefer one of the narrower hooks. */
 export const useGroups = (connection: string | null): WatchedGroups | undefined => useGroupsSelector(connection, list => list)
 
 export const useGroup = (connection: string | null, group: string): WatchedGroup | undefined =>

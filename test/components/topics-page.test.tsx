@@ -147,3 +147,10 @@ it('opens the messages of the selected topics', async () => {
   await press(user, 'Open messages')
   expect(findActiveRoute()).toMatchObject({ topics: { kind: 'names', names: ['payments', 'shop.orders'] } })
 })
+
+it('dates an unchanged list from the failure of its stream, and not from its last change', async () => {
+  const { bridge } = await renderPage({ 'topics.watch': [{ ...listTopics('orders'), asOfMs: 1 }] })
+  await screen.findByText('orders')
+  bridge.end('topics.watch', { code: 'NOT_FOUND', message: 'the connection was removed' })
+  expect((await screen.findByText(/the connection was removed/)).textContent).toMatch(/\d m?s\b/)
+})

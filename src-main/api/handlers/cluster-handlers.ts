@@ -35,6 +35,7 @@ import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import type { TopicReplication } from '../../contract/views/topics.ts'
 import type { Workbench } from '../workbench.ts'
 import { changeTopicsAndPoll } from './poll-after-change.ts'
+import { isListUnchanged, isStatusUnchanged, skipUnchanged } from './skip-unchanged.ts'
 import { watchClusterRates, watchClusterStatus } from './status-streams.ts'
 
 /** How long a call waits for the sampler to read every group. After that, it responds with the groups that have been read. */
@@ -63,10 +64,12 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
       if (isAuthenticationRequired) return Promise.resolve(clientSnippets(securedTarget(localSetup)))
       return Promise.resolve(clientSnippets({ bootstrap: bootstrap.join(','), security }))
     },
-    'cluster.status': ({ connection }, { signal }) =>
-      watchUntilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
+    'cluster.status'({ connection, onlyChanges }, { signal }) {
+      const statuses = watchUntilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
         watchClusterStatus(connection, monitor, memoryBytes, streamSignal),
-      ),
+      )
+      return onlyChanges === true ? skipUnchanged(statuses, isStatusUnchanged) : statuses
+    },
     'cluster.show': async ({ connection, ...names }) => showListed(monitors.of(connection), names),
     // Streams how long the brokers are throttling the app's own requests because of a quota.
     'cluster.quotaWait': ({ connection }, { signal }) => clusters.quotaWaits.watch(connections.get(connection).id, signal),
@@ -106,7 +109,10 @@ function topicHandlers({ clusters, monitors, nowMs, throttles }: Workbench): Omi
     },
     'topics.names': async ({ connection }, { signal }) => await fetchTopicNames(clusters.client(connection), signal),
     'topics.metadata': ({ connection }, { signal }) => fetchTopicReplication(clusters.client(connection), signal),
-    'topics.watch': ({ connection }, { signal }) => watchUntilClosed(monitors.of(connection), signal, watchTopics),
+    'topics.watch'({ connection, onlyChanges }, { signal }) {
+      const parts = watchUntilClosed(monitors.of(connection), signal, watchTopics)
+      return onlyChanges === true ? skipUnchanged(parts, isListUnchanged) : parts
+    },
     'topics.planLayout': (request, { signal }) => planLayout(clusters.client(request.connection), request, signal),
     'topics.detail'({ connection, topic }, { signal }) {
       // Unlike `monitors.of`, this does not start a monitor if the connection has none.

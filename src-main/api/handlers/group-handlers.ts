@@ -24,6 +24,7 @@ import { watchRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { findOfflineCoordinators } from '../../sampling/groups/offline-coordinators.ts'
 import type { Workbench } from '../workbench.ts'
+import { isListUnchanged, skipUnchanged } from './skip-unchanged.ts'
 import { getDiagnoses } from './finding-handlers.ts'
 import { lagHandlers } from './lag-handlers.ts'
 import { pollGroupSoon } from './poll-after-change.ts'
@@ -49,7 +50,10 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
         ...(metadata && { offlineCoordinators: [...findOfflineCoordinators(metadata)] }),
       }
     },
-    'groups.watch': ({ connection }, { signal }) => watchGroups(getListSources(connection), signal),
+    'groups.watch'({ connection, onlyChanges }, { signal }) {
+      const parts = watchGroups(getListSources(connection), signal)
+      return onlyChanges === true ? skipUnchanged(parts, isListUnchanged) : parts
+    },
     async 'groups.detail'(request, { signal }) {
       if (request.skipsSampler === true) {
         const client = clusters.client(request.connection)

@@ -23,7 +23,7 @@ export function localHandlers(context: ApiContext): HandlersOf<'local'> {
   return {
     ...localClusterSecurityHandlers(context),
     ...brokerHandlers(host),
-    'local.watch': (_input, { signal }) => watchLocal(context.host, signal),
+    'local.watch': (input, { signal }) => watchLocal(context.host, input?.skipsDelays === true, signal),
     'local.dataSize': (_input, { signal }) =>
       context.host === undefined ? Promise.resolve(null) : measureDataDirectory(context.host.shape.dataDirectory, signal),
     async 'local.addBroker'({ brokerId }) {
@@ -107,12 +107,16 @@ const noCluster: LocalClusterView = {
 }
 
 /** Yields the cluster's state after each change. That includes each broker's event loop delay, which is only measured while watched. */
-async function* watchLocal(host: ClusterHost | undefined, signal: AbortSignal): AsyncGenerator<LocalClusterView, void> {
+async function* watchLocal(
+  host: ClusterHost | undefined,
+  skipsDelays: boolean,
+  signal: AbortSignal,
+): AsyncGenerator<LocalClusterView, void> {
   if (host === undefined) {
     yield noCluster
     return
   }
-  const timer = setInterval(() => void host.measureDelays(), delayMeasurementIntervalMs)
+  const timer = skipsDelays ? undefined : setInterval(() => void host.measureDelays(), delayMeasurementIntervalMs)
   try {
     yield* host.view.read(signal)
   } finally {

@@ -12,7 +12,7 @@ import type {
   SampleShopView,
 } from '../views/cluster.ts'
 import { shownNamesMax } from '../limits.ts'
-import { call, onConnection, onGroup, stream } from './common.ts'
+import { call, onConnection, onGroup, stream, watchRequest } from './common.ts'
 
 const shownNames = z.array(onGroup.shape.group).max(shownNamesMax).default([])
 
@@ -23,7 +23,7 @@ export const clusterCalls = {
   'cluster.features': call<ClusterFeatures>()(onConnection, { writes: false }),
   /** Sample code and configuration for connecting clients to this cluster. */
   'cluster.snippets': call<readonly ClientSnippet[]>()(onConnection, { writes: false }),
-  'cluster.status': stream<ClusterStatus>()(onConnection, { writes: false }),
+  'cluster.status': stream<ClusterStatus>()(watchRequest, { writes: false }),
   /** Tells the app which groups and topics are on screen. In a large cluster, their metrics are polled first for the next 12 s. */
   'cluster.show': call<null>()(onConnection.extend({ groups: shownNames, topics: shownNames }), { writes: false }),
   /** Reports throttling by a quota, or null if there is none. It is not part of the status, because throttling can delay that too. */

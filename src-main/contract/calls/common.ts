@@ -57,6 +57,9 @@ type Exposure =
 /** Declares an optional input that only the UI and the commands of the same version set. A release freezes the operation without it. */
 export const internalField = <Field extends z.ZodType>(field: Field) => field.optional().meta({ internal: true })
 
+/** For a stream with an item after each poll. `onlyChanges` leaves out the items that differ from the previous one only in their time. */
+export const watchRequest = onConnection.extend({ onlyChanges: internalField(z.boolean()) })
+
 export interface Operation<In extends z.ZodType = z.ZodType> extends Policy<never> {
   readonly kind: 'call' | 'stream'
   readonly input: In

@@ -29,6 +29,7 @@ import {
   stream,
   timestampMs,
   topicName,
+  watchRequest,
 } from './common.ts'
 
 /** Without times, this returns the last 15 minutes. Otherwise it returns the history on disk, reduced to 2,000 samples. */
@@ -122,7 +123,7 @@ export const groupsCalls = {
   /** Unlike `groups.list`, this lists the groups now, and without their lag. */
   'groups.states': call<GroupStates>()(statesRequest, { writes: false, internal: true, transports: ['cli', 'mcp'] }),
   /** The first items have all groups, and later ones the changes. Groups are only diagnosed while `findings.watch` is open. */
-  'groups.watch': stream<GroupListPart>()(onConnection, { writes: false }),
+  'groups.watch': stream<GroupListPart>()(watchRequest, { writes: false }),
   'groups.detail': call<GroupDetail>()(detailRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** The in-flight records of a share group. Null except on the local cluster, whose brokers report them. */
   'groups.inFlight': call<InFlight | null>()(onGroup, { writes: false }),

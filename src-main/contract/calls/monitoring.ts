@@ -72,7 +72,8 @@ export const applicationsCalls = {
 export const findingsCalls = {
   /**
    * Sends the current findings once a second. A finding disappears when its cause does. For large clusters, `groupFindingsMax` limits the
-   * number of findings about groups, and also makes each update contain only the findings that have changed.
+   * number of findings about groups, and also makes each update contain only the findings that have changed. Nothing is
+   * then sent while the diagnosis stays the same.
    */
   'findings.watch': stream<DiagnosisUpdate>()(onConnection.extend({ groupFindingsMax: z.number().int().min(0).optional() }), {
     writes: false,

@@ -20,7 +20,18 @@ import type {
   TopicListPart,
   TopicReplication,
 } from '../views/topics.ts'
-import { brokerId, call, configValues, connection, onConnection, onTopic, stream, throttle, topicName } from './common.ts'
+import {
+  brokerId,
+  call,
+  configValues,
+  connection,
+  onConnection,
+  onTopic,
+  stream,
+  throttle,
+  topicName,
+  watchRequest,
+} from './common.ts'
 
 const listTopics = z.object({ connection, includeInternal: z.boolean().default(false) })
 
@@ -126,7 +137,7 @@ export const topicsCalls = {
    * All topics, including internal ones, in parts of at most 500: first the current list, then changes. For long lists that stay
    * open.
    */
-  'topics.watch': stream<TopicListPart>()(onConnection, { writes: false }),
+  'topics.watch': stream<TopicListPart>()(watchRequest, { writes: false }),
   /** The groups and highest lag of all topics. Sends no requests to the cluster. */
   'topics.lags': call<TopicLags>()(onConnection, { writes: false }),
   /** Like `topics.lags`, followed by the changes. For a list that stays open. */

@@ -4,12 +4,13 @@ import { isDeepStrictEqual } from 'node:util'
 import { needsAttention } from '../../shared/group-findings.ts'
 import type { Diagnosis, DiagnosisUpdate, Finding } from '../../contract/views/findings.ts'
 
-/** Returns a function that reduces each diagnosis to the findings that have changed, or to undefined if it is the same diagnosis. */
+/** Returns a function that reduces each diagnosis to the findings that have changed, or to undefined if only its time has. */
 export function createDiagnosisUpdates(groupFindingsMax: number): (diagnosis: Diagnosis) => DiagnosisUpdate | undefined {
   let lastDiagnosis: Diagnosis | undefined
   let sentFindings = new Map<string, Finding>()
   return diagnosis => {
-    if (diagnosis === lastDiagnosis) return undefined
+    if (diagnosis === lastDiagnosis || isDeepStrictEqual({ ...diagnosis, asOfMs: lastDiagnosis?.asOfMs }, lastDiagnosis))
+      return undefined
     const hasEarlierChanged = !isDeepStrictEqual(diagnosis.earlier, lastDiagnosis?.earlier)
     lastDiagnosis = diagnosis
     const { earlier = [], ...limitedDiagnosis } = limitGroupFindings(diagnosis, groupFindingsMax)

@@ -20,7 +20,7 @@ const useStatuses = create<Readonly<Record<string, ClusterStatus | undefined>>>(
 /** The shell calls this once for each cluster on screen; other components use `useClusterStatus`. */
 export function useStatusSubscription(connection: string): void {
   const isExternalCluster = useConnection(connection)?.kind === 'foreign'
-  const { isEnded, failure } = useStream('cluster.status', { connection }, status =>
+  const { isEnded, failure } = useStream('cluster.status', { connection, onlyChanges: true }, status =>
     useStatuses.setState({ [connection]: status }),
   )
   // The stream ends without a failure if the connection has changed. The user may have edited it, in the app or the CLI, or may have

@@ -54,7 +54,7 @@ export function useDiagnosisSubscription(connection: string): void {
   useEffect(() => () => useDiagnoses.setState({ [connection]: undefined }), [connection])
 }
 
-/** The diagnosis, updated every second. Undefined until loaded, and while no page of the cluster is on screen. */
+/** The diagnosis, as of its last change. Undefined until loaded, and while no page of the cluster is on screen. */
 export const useDiagnosis = (connection: string | null): ShownDiagnosis | undefined => useDiagnosisSelector(connection, it => it)
 
 /**

@@ -17,7 +17,7 @@ import type { RouteOf } from '../../navigation/pages.ts'
 import { routeId } from '../../navigation/route.ts'
 import { memoryField, useTabState } from '../../tab-state/tab-state.ts'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
-import { Loaded } from '../../widgets/display/states.tsx'
+import { Loaded, useNow } from '../../widgets/display/states.tsx'
 import { useConnection } from '../cluster/connections.ts'
 import { useDiagnosis } from './diagnosis.ts'
 import { answersQuestion, formatQuestion, questionEndings, questionStart } from './everyday-questions.ts'
@@ -143,12 +143,12 @@ function Answers({ route, findings = [], waiting, topics, question, call }: Answ
       : finding.topics.some(it => topics.includes(it))
   const closed = diagnosis?.earlier?.filter(it => namesSubject(it) && !openByKey.has(it.key)) ?? []
   const causes = [...openByKey.values(), ...closed].filter(it => answersQuestion(it, question))
+  const nowMs = useNow(5_000)
   const isAboutNow = question === 'nothing' || question === 'late'
   // The page's verdict is newer than the observations, which repeat it.
   const lead = isAboutNow ? waiting?.verdict : undefined
   const isExplained = lead !== undefined && waiting?.upstream?.isLinked === true
-  const isOld = (finding: Finding) =>
-    isAboutNow && (diagnosis?.asOfMs ?? 0) - (finding.closed?.atMs ?? Infinity) > recentlyClosedMs
+  const isOld = (finding: Finding) => isAboutNow && nowMs - (finding.closed?.atMs ?? Infinity) > recentlyClosedMs
   return (
     <section className={styles.answers} aria-label={formatQuestion(question)} tabIndex={0}>
       <h2>{formatQuestion(question)}</h2>

@@ -2,6 +2,7 @@ import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { LayoutGrid, List } from 'lucide-react'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
+import { useStream } from '../../bridge/use-stream.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import { IconButton } from '../../widgets/controls/button.tsx'
@@ -96,6 +97,8 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted: highli
 type BrokerListProps = Pick<BrokersProps, 'rows' | 'highlighted'> & Omit<BrokerColumnOptions, 'nowMs'>
 
 function BrokerList({ rows, highlighted: highlightedId, isLocal, menu, act }: BrokerListProps) {
+  // The brokers' delays are measured while this stream is open, and arrive with `rows`.
+  useStream('local.watch', isLocal ? undefined : null, () => undefined)
   const nowMs = useNow(1_000)
   const columns = useMemo(() => buildColumns({ isLocal, nowMs, menu, act }), [isLocal, nowMs, menu, act])
   return (

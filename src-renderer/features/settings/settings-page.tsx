@@ -90,7 +90,7 @@ function ThemePreview({ theme }: { readonly theme: keyof typeof colours }) {
 }
 
 export function SettingsPage() {
-  const { data: local, failure } = useLatest('local.watch', undefined)
+  const { data: local, failure } = useLatest('local.watch', { skipsDelays: true })
   const hasCluster = local !== undefined && local.brokers.length > 0
   return (
     <Page label={texts.title}>

@@ -164,6 +164,6 @@ function Tools({ connection, detail, readOnlyReason, onOpen }: ToolsProps) {
 function CompactionWarning({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const isLocal = useConnection(connection)?.kind === 'local'
   // This stream takes no input, so undefined opens it. Null keeps it closed.
-  const local = useLatest('local.watch', isLocal ? undefined : null).data
+  const local = useLatest('local.watch', isLocal ? { skipsDelays: true } : null).data
   return <StorageBanner troubles={uncleanableProblems(local, topic)} />
 }
