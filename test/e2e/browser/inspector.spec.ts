@@ -62,6 +62,33 @@ async function inspect(offset: number): Promise<void> {
 
 const shownText = () => inspector(page).locator('.view-lines')
 
+/** Runs in the page. Notes where the opening brace first appears: as plain text, and then in the editor. */
+function recordBracePositions(): Map<string, { readonly x: number; readonly y: number }> {
+  const positions = new Map<string, { x: number; y: number }>()
+  new MutationObserver(() => {
+    for (const selector of ['pre', '.view-line span span']) {
+      const element = document.querySelector(`[aria-label=Inspector] ${selector}`)
+      if (element?.textContent.startsWith('{') !== true || positions.has(selector)) continue
+      const range = document.createRange()
+      range.selectNodeContents(element.firstChild!)
+      const { x, y } = range.getClientRects()[0]!
+      positions.set(selector, { x: Math.round(x), y: Math.round(y) })
+    }
+  }).observe(document, { childList: true, subtree: true })
+  return positions
+}
+
+test('shows the first record as text before it creates the editor, which then keeps its position', async () => {
+  await recordRows(page).first().hover()
+  // Monaco has been preloaded, so only the editor's creation is left to wait for.
+  await page.waitForFunction(() => 'MonacoEnvironment' in globalThis)
+  const positions = await page.evaluateHandle(recordBracePositions)
+  await inspect(0)
+  await expect(shownText()).toContainText('ledger')
+  const [plain, inEditor] = await positions.evaluate(it => [...it.values()])
+  expect(inEditor).toEqual(plain)
+})
+
 test('shows formatted JSON with all digits, and why it was decoded as JSON', async () => {
   await inspect(0)
   await expect(shownText()).toContainText('9007199254740993')
