@@ -117,6 +117,8 @@ async function openRecord(page) {
 }
 
 async function selectNext(run, app, page) {
+  // The first record's editor must not count.
+  await page.locator('.view-line').first().waitFor()
   await wait(2_000)
   const { cpuSeconds } = observeProcesses(() => app.processIds().filter(id => /--type=renderer/.test(readProc(id, 'cmdline'))))
   const count = run.scale(10, 2)
