@@ -4,7 +4,7 @@
 import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
 import { comparePartitions, partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
-import { OffsetRates, type SummedSample } from './offset-rates.ts'
+import { OffsetRates, type Rates, type SummedSample } from './offset-rates.ts'
 import { defaultStallThresholdMs, recentWaitsMax } from './stall-rule.ts'
 import {
   applySampleInPlace,
@@ -290,7 +290,7 @@ export class GroupProgress {
   }
 
   /** Returns records per second, measured from commit to commit. Undefined before the first commit. */
-  rates(): { readonly consumed: number; readonly produced: number } | undefined {
+  rates(): Rates | undefined {
     return this.#rates.compute()
   }
 }

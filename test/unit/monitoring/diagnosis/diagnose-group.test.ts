@@ -169,7 +169,7 @@ describe('two samples', () => {
 it('stops showing the rate of a group that has stopped', () => {
   const stopped = two(5, [[0, 100, null]], [[50, 100, null]], { committedPerSecond: 0 })
   expect(diagnoseGroup(stopped).readPerSecond).toBe(0)
-  expect(diagnoseGroup(two(5, [[0, 100, 'a']], [[50, 100, 'a']], { committedPerSecond: 0 })).readPerSecond).toBe(10)
+  expect(diagnoseGroup(two(10, [[0, 100, 'a']], [[100, 200, 'a']], { committedPerSecond: 0 })).readPerSecond).toBe(10)
 })
 
 it('distinguishes members with the same client id', () => {

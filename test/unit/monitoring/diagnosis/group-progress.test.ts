@@ -79,8 +79,11 @@ it('forgets the consume rate when only a transaction marker is left', () => {
   ).toBeUndefined()
 })
 
-it.each<[string, number, number[], number | undefined]>([
+it.each<[string, number, number[], number | null | undefined]>([
   ['is unknown before the first commit', 10, [0, 0], undefined],
+  ['is unknown after one commit, which also covers earlier records', 1, [0, 0, 45], null],
+  ['is unknown while two members have each committed only once', 1, [0, 20, 45], null],
+  ['begins with the first commit', 1, [0, 0, 45, 45, 45, 45, 45, 90], 9],
   ['covers the last 30 s', 10, [0, 700, 730, 740, 760], 2],
   ['covers at least two rare commits', 60, [0, 700, 760, 940], 2],
   ['ignores the time since the last commit', 10, [0, 20, 20, 20], 2],
