@@ -21,8 +21,8 @@ export async function readFindings(cluster: ClusterApi, isRecent: boolean, subje
   const coverage = await cluster.call('findings.coverage', {}).catch(() => undefined)
   // This waits for the first samples, so it comes before the findings.
   const sampled = coverage === null ? await cluster.call('findings.sampled', {}) : undefined
-  // An app of an earlier release lacks this call.
-  const unsettled = sampled && (await cluster.call('findings.unsettled', { group: subject.group }).catch(() => undefined))
+  // A proxy and an app of an earlier release lack this call.
+  const unsettled = await cluster.call('findings.unsettled', { group: subject.group }).catch(() => undefined)
   const findings = await cluster.call(isRecent ? 'findings.recent' : 'findings.all', {})
   // A proxy and an app of an earlier release have findings, but no explanations.
   const explained = await cluster

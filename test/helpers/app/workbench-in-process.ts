@@ -71,15 +71,16 @@ export interface LocalWorkbench extends WorkbenchInProcess {
 
 /**
  * The local cluster with its workbench, as in the app, except that by default the brokers run in this thread. `close` keeps
- * the folder. `hasRegistry` starts a schema registry beside it.
+ * the folder. `hasRegistry` starts a schema registry beside it. Without `hasUi`, sampling begins with the first call that needs it.
  */
 export async function openLocalWorkbench(
   folder: string,
   {
     hasRegistry = false,
+    hasUi = true,
     volume,
     ...options
-  }: Partial<LocalClusterOptions> & { readonly hasRegistry?: boolean; readonly volume?: Volume } = {},
+  }: Partial<LocalClusterOptions> & { readonly hasRegistry?: boolean; readonly hasUi?: boolean; readonly volume?: Volume } = {},
   run: RunBroker = brokersInThisThread,
 ): Promise<LocalWorkbench> {
   const complaints: string[] = []
@@ -109,6 +110,7 @@ export async function openLocalWorkbench(
     open: undefined,
     startWorker: startInThreadWorker,
     registryUrl: registry?.url,
+    hasUi,
   })
   const close = async () => {
     await registry?.close()
@@ -178,7 +180,7 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeL
 
 function workbenchIn(
   folder: string,
-  options: Pick<ApiOptions, 'host' | 'open' | 'startWorker' | 'registryUrl' | 'env'>,
+  { hasUi = true, ...options }: Pick<ApiOptions, 'host' | 'open' | 'startWorker' | 'registryUrl' | 'env'> & { hasUi?: boolean },
 ): ControlApi {
   const api = openApi({
     ...options,
@@ -192,7 +194,7 @@ function workbenchIn(
     mainFolder: join(import.meta.dirname, '../../../out/main'),
   })
   // A failure also rejects every call.
-  api.startMonitoring().catch(() => undefined)
+  if (hasUi) api.startMonitoring().catch(() => undefined)
   return api
 }
 

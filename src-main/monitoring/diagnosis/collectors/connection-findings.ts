@@ -129,14 +129,18 @@ export class ConnectionFindings {
 
   /** The findings from a fresh sample and from all client activity since the last reset. */
   async all(): Promise<readonly Finding[]> {
-    const { host, monitor } = this.#sources
-    const areAllRunning = host?.view.value.brokers.every(it => it.state === 'running') ?? true
-    await waitForFreshSample(monitor, areAllRunning ? sampleTimeoutMs : sampleTimeoutWhileDownMs)
+    await this.#waitForFreshSample()
     // Drop the cached client activity, so that it is read again.
-    host?.traffic.expire()
+    this.#sources.host?.traffic.expire()
     this.#proxyTraffic()?.expire()
     const { cluster, drafts } = await this.#collectDrafts('all')
     return toFindingsWithClosed(drafts, cluster.nowMs)
+  }
+
+  #waitForFreshSample(): Promise<void> {
+    const { host, monitor } = this.#sources
+    const areAllRunning = host?.view.value.brokers.every(it => it.state === 'running') ?? true
+    return waitForFreshSample(monitor, areAllRunning ? sampleTimeoutMs : sampleTimeoutWhileDownMs)
   }
 
   /** Diagnoses one group. Returns null if the cluster does not list it. A page reads the group's past in the background instead. */
@@ -174,16 +178,16 @@ export class ConnectionFindings {
     if (!waitsForPast || group === undefined || this.#pasts?.isNeeded(group, { undated: true }) !== true) return needsNewRound
     await this.#pasts.read(group)
     // The first sample tells neither the age of the waiting records nor the members.
-    if (group.lag.now.stepMs === Infinity) await waitForFreshSample(monitor, sampleTimeoutMs)
+    if (group.lag.now.stepMs === Infinity) await this.#waitForFreshSample()
     return true
   }
 
-  /** Reads the past of the groups with old records, and names those that have no finding but are not known to be healthy. */
+  /** Catches up on the past of the groups with old records, and names those that have no finding but are not known to be healthy. */
   async listUnsettled(onlyGroup: string | undefined): Promise<UnsettledGroups> {
     const { monitor } = this.#sources
-    if (this.#pasts === undefined) return { unconfirmed: [], unjudged: [] }
+    if (this.#sources.kind === 'directory') return { unconfirmed: [], unjudged: [] }
     // The first sample does not tell the age of the waiting records.
-    await waitForFreshSample(monitor, sampleTimeoutMs)
+    await this.#waitForFreshSample()
     const candidates = monitor.sampler.now.value.groups
       .filter(it => (onlyGroup ?? it.group) === it.group)
       .filter(
@@ -194,7 +198,10 @@ export class ConnectionFindings {
     if (candidates.length === 0) return { unconfirmed: [], unjudged: [] }
     const opened = candidates.slice(0, pastGroupsMax)
     await mapConcurrently(opened, concurrentPastsMax, group => this.#openGroup(group, true))
+    // The local brokers have observed the past themselves, but it can only be judged once the members have been described.
+    if (this.#pasts === undefined) await this.#waitForFreshSample()
     await this.#recentEvaluation.get({ maxAgeMs: 0 })
+    if (this.#pasts === undefined) return { unconfirmed: [], unjudged: [] }
     const diagnoses = candidates.map(group => ({ group, diagnosis: this.#groupFindings.diagnose(group) }))
     return {
       unconfirmed: diagnoses.flatMap(it => it.diagnosis?.unconfirmed ?? []),
