@@ -65,7 +65,7 @@ function samplePartition(
 
 /** A stall that has lasted until the end of the period. */
 export interface OpenStall extends Stall {
-  /** Set if the commits before `fromMs` are unknown. */
+  /** Set if the commits before `fromMs` are unknown, or the records that were waiting then have been deleted. */
   readonly isStartBound: boolean
   /** `same`: no member has joined or left since. `evicted`: members were stuck, and then left. `changed`: the stall may be an outage. */
   readonly members: 'same' | 'evicted' | 'changed'
@@ -80,17 +80,19 @@ export function listOpenStalls(
   const { period, partitions } = checked
   // A stall would otherwise be cut at the start of the period.
   const { stalls, possibleStalls } = findPastStalls(group, { ...checked, period: { ...period, fromMs: 0 } })
-  const stepsByPartition = new Map(partitions.map(({ log, commits }) => [`${log.topic} ${log.partition}`, commits.steps]))
+  const partitionsByKey = new Map(partitions.map(it => [`${it.log.topic} ${it.log.partition}`, it]))
   return [...stalls, ...possibleStalls]
     .filter(stall => stall.untilMs > period.toMs - edgeMs)
     .map(stall => {
-      const steps = stepsByPartition.get(`${stall.topic} ${stall.partition}`) ?? []
+      const consumed = partitionsByKey.get(`${stall.topic} ${stall.partition}`)
+      const steps = consumed?.commits.steps ?? []
+      const isFirstRecordDeleted = stall.offset < (consumed?.log.startOffset ?? 0)
       const index = findFirstIndex(steps, it => it.atMs > stall.fromMs) - 1
       const isAfterUnknown = (steps[index - 1]?.offset ?? 'unknown') === 'unknown'
       const later = events.filter(it => isMembershipEvent(it) && it.atMs > stall.fromMs)
       return {
         ...stall,
-        isStartBound: isAfterUnknown && steps[index]?.atMs === stall.fromMs,
+        isStartBound: isFirstRecordDeleted || (isAfterUnknown && steps[index]?.atMs === stall.fromMs),
         members: classifyMembers(stall, later, replayed.of(stall)?.waits.map(it => it.untilMs - it.fromMs) ?? []),
       }
     })

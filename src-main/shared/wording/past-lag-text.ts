@@ -26,10 +26,12 @@ function listStallsDuring(stalls: readonly Stall[], { fromMs, toMs }: TimeRange)
 const compareByCost = (a: Stall, b: Stall): number =>
   b.untilMs - b.fromMs - (a.untilMs - a.fromMs) || Number(a.isProbable === true) - Number(b.isProbable === true)
 
-const listPartitions = (stalls: readonly Stall[]): string[] => [...new Set(stalls.map(it => `${it.topic}-${it.partition}`))]
+const listPartitions = (items: readonly (Stall | SkippedRecords)[]): string[] => [
+  ...new Set(items.map(it => `${it.topic}-${it.partition}`)),
+]
 
-function namePartitions(stalls: readonly Stall[]): string {
-  const [first, ...others] = listPartitions(stalls)
+function namePartitions(items: readonly (Stall | SkippedRecords)[]): string {
+  const [first, ...others] = listPartitions(items)
   return `${first}${others.length === 0 ? '' : ` and ${plural(others.length, 'more partition')}`}`
 }
 
@@ -50,8 +52,9 @@ export function describeCommitPeriod(period: CommitPeriod, stalls: readonly Stal
 export function describeSkips(group: string, skips: readonly SkippedRecords[]): string | undefined {
   if (skips.length === 0) return undefined
   const records = skips.reduce((sum, it) => sum + it.recordsMax, 0)
-  const topics = [...new Set(skips.map(it => it.topic))]
-  const where = `${topics.length === 1 ? 'topic' : 'topics'} ${formatList(topics)}`
+  const largestFirst = skips.toSorted((a, b) => b.recordsMax - a.recordsMax)
+  const topics = [...new Set(largestFirst.map(it => it.topic))]
+  const where = topics.length === 1 ? namePartitions(largestFirst) : `topics ${formatList(topics)}`
   const deleted = skips.reduce((sum, it) => sum + (it.isPending ? it.recordsMax : (it.deletedRecords ?? 0)), 0)
   const cause =
     deleted === 0

@@ -147,8 +147,8 @@ function checkGroup(context: ContextWithTrend, stalls: readonly PartitionState[]
     ...checkPastEnd(context),
     ...causes,
     ...checkDrops(context),
-    ...checkRetention(context),
     ...checkDeleted(context),
+    ...checkRetention(context),
     ...(!causes.some(isOpen) ? [...checkLag(context), ...checkStopped(context)] : []),
     ...checkUnassigned(context),
   ]

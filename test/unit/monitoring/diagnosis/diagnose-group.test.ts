@@ -89,6 +89,13 @@ describe('one sample', () => {
     expect(aged(3_400_000)).toMatch(/^unread-near-retention: /)
     expect(aged(30 * 86_400_000)).toMatch(/^The lag is 500/)
   })
+
+  it('leads with the records that are lost, not with those that may be', () => {
+    const { detail } = one([0, 500, 'a'], { removed: 40 })
+    const partitions = detail.partitions.map(it => ({ ...it, lagMs: 3_400_000 }))
+    const { findings } = diagnoseGroup({ detail: { ...detail, partitions }, retentionMs: () => 3_600_000 })
+    expect(findings.map(it => it.id)).toEqual(['deleted-unread', 'unread-near-retention'])
+  })
 })
 
 describe('two samples', () => {

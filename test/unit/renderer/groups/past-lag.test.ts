@@ -141,7 +141,7 @@ describe('a backlog that only timestamps show', () => {
   it('is outranked by lost records, which are not caught up on', () => {
     const { title, steps } = explain({}, { skips: [{ atMs: 95_000, topic: 't', partition: 3, fromOffset: 7, recordsMax: 480 }] })
     expect([title, steps.at(-1)?.title]).toEqual([
-      expect.stringMatching(/^g may have lost up to 480 records of topic t:/),
+      expect.stringMatching(/^g may have lost up to 480 records of t-3:/),
       'Jumped past records that are now deleted',
     ])
   })
