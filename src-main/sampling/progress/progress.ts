@@ -71,6 +71,8 @@ export class GroupProgress {
   #committedSum: number | undefined
   /** Since when the group has been sampled with members. */
   #membersSinceMs = 0
+  /** Since when the same members have been sampled before the group's first commit. */
+  #awaitsFirstCommitSinceMs: number | undefined
   /** Further times before which nothing is known. */
   #boundsMs: readonly number[] | undefined
   /** The same history, but beginning with the group's past commits. Record timestamps stand in for the end offsets of that time. */
@@ -85,6 +87,8 @@ export class GroupProgress {
   inStateSinceMs = 0
   /** The number of samples since `inStateSinceMs` in which an offset advanced. */
   commits = 0
+  /** How long the members took to make the group's first commit; 0 once there is a second. Idle time counts, so it is not a wait. */
+  firstCommitAfterMs = 0
   /** Since when the group has had lag without committing anything, whatever its state and members. */
   uncommittedSinceMs = 0
   /** The reported stalls, by partition name. Unlike a wait, a stall outlasts gaps and rebalances. `trackStalls` maintains them. */
@@ -121,6 +125,7 @@ export class GroupProgress {
     const summary = this.#fillRows(sortedPartitions, previousRows, interval, breaks)
     if (summary.hasCommitted) this.commits += 1
     this.#rates.add(summary)
+    this.#timeFirstCommit(offsetSample, summary.hasCommitted)
 
     const { committed, end } = summary.totals
     if (committed !== this.#committedSum || committed === end) this.uncommittedSinceMs = atMs
@@ -134,6 +139,17 @@ export class GroupProgress {
     this.estimate?.add(offsetSample)
     if (this.estimate !== undefined && summary.hasCommitted) this.beginWith(this.estimate)
     return summary.endedStalls
+  }
+
+  #timeFirstCommit({ atMs, state, partitions, wasQueued }: OffsetSample, hasCommitted: boolean): void {
+    if (hasCommitted) this.firstCommitAfterMs = 0
+    const sinceMs = this.#awaitsFirstCommitSinceMs
+    if (partitions.length > 0) {
+      if (sinceMs !== undefined) this.firstCommitAfterMs = atMs - sinceMs
+      this.#awaitsFirstCommitSinceMs = undefined
+    } else if (state === 'Empty' || isRebalancing(state)) this.#awaitsFirstCommitSinceMs = atMs
+    // A replayed past also lacks offsets where they have been compacted away, so only a join starts the time there.
+    else if (wasQueued !== true) this.#awaitsFirstCommitSinceMs ??= atMs
   }
 
   /** If the last member leaves after a long time without commits, it has hung, even if nobody was diagnosing the group. */
@@ -156,6 +172,7 @@ export class GroupProgress {
   beginWith(estimate: GroupProgress): void {
     this.estimate = estimate
     if (estimate.state === this.state) this.commits = Math.max(this.commits, estimate.commits)
+    this.firstCommitAfterMs = Math.max(this.firstCommitAfterMs, estimate.firstCommitAfterMs)
     for (const partition of this.#rows.partitions) {
       const past = estimate.of(partition)
       if (past === undefined) continue

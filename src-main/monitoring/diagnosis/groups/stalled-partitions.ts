@@ -12,6 +12,7 @@ import {
   defaultStallThresholdMs,
   minStallThresholdMs,
   overdueAfterMs,
+  overdueForIntervalMs,
 } from '../../../sampling/progress/stall-rule.ts'
 import type { MemberContext, GroupDiagnosisContext } from './group-context.ts'
 import {
@@ -115,7 +116,11 @@ export function findStalledPartitions(context: GroupDiagnosisContext, member: Me
   if (candidates.length === 0) return []
   const hasStoppedFetching = fetchStatus(context, member) === 'stopped'
   const nextCommitMs = Math.min(defaultStallThresholdMs, measureCommitGapMs(member) + commitMarginMs)
-  const usualLimitMs = hasStoppedFetching ? idleOverdueAfterMs(member) : Math.max(overdueAfterMs(member), nextCommitMs)
+  // The time until the first commit may only have been idle, so this allowance has a cap.
+  const secondCommitMs = Math.min(defaultMaxPollIntervalMs, overdueForIntervalMs(context.progress.firstCommitAfterMs))
+  const usualLimitMs = hasStoppedFetching
+    ? idleOverdueAfterMs(member)
+    : Math.max(overdueAfterMs(member), nextCommitMs, secondCommitMs)
   const limitMs = Math.max(usualLimitMs, estimateBatchMs(member))
   const isWorkingOffBacklog = context.nowMs - findLastBacklogCommitMs(member) < limitMs
   const sinceLastRoundMs = isWorkingOffBacklog ? context.nowMs - findLastRoundMs(member) : 0

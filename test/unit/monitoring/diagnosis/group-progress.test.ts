@@ -93,3 +93,28 @@ it.each<[string, number, number[], number | null | undefined]>([
 ])('the consume rate %s', (_, stepSeconds, offsets, expected) => {
   expect(track(offsets.map((offset, index) => [index * stepSeconds, offset, 1_000])).rates()?.consumed).toBe(expected)
 })
+
+it('replaces the sampled end of a wait by the whole wait', () => {
+  const samples = Array.from({ length: 181 }, (_, second): Sample => [second, second < 180 ? 0 : 500, 500])
+  const progress = track(samples.slice(170))
+  progress.beginWith(track(samples))
+  expect(progress.of(orders)?.waits).toMatchObject([{ fromMs: 0, untilMs: 180_000 }])
+})
+
+it('takes a start for a bound if sampling began less than the time to notice it before', () => {
+  const progress = track([[100, 0, 50]])
+  expect([100_000, 110_000, 120_000].map(sinceMs => progress.isBound(sinceMs, 15_000))).toEqual([true, true, false])
+})
+
+it.each<[string, Partial<OffsetSample>, number]>([
+  ['from the first sample', {}, 9_000],
+  ['from a join', { state: 'CompletingRebalance', wasQueued: true }, 9_000],
+  ['never across commits that may have been compacted away', { wasQueued: true }, 0],
+])('times the first commit %s', (_, fields, expected) => {
+  const progress = track([
+    [0, 0, 0, { partitions: [], ...fields }],
+    [9, 20, 50],
+  ])
+  expect(progress.firstCommitAfterMs).toBe(expected)
+  expect(track([[10, 30, 50]], progress).firstCommitAfterMs).toBe(0)
+})
