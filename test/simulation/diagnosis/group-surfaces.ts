@@ -1,7 +1,11 @@
 // What each surface of the product says about a group, in one form.
 import type { ClusterApi } from '../../../src-main/cli/connection/command-workbench.ts'
+import type { AppCalls } from '../../../src-main/cli/connection/running-cluster.ts'
 import { groupLag } from '../../../src-main/cli/mcp/mcp-groups.ts'
+import { diagnoseGroups, type DiagnosisSources } from '../../../src-main/cli/own/lag/group-diagnoses.ts'
+import { formatLagReasons } from '../../../src-main/cli/own/lag/lag-reasons.ts'
 import { readFindings } from '../../../src-main/cli/own/read-findings.ts'
+import { unknownLag } from '../../../src-main/contract/lag.ts'
 import type { UnconfirmedFinding } from '../../../src-main/contract/views/findings.ts'
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 import { group, type IncidentStage } from './incident-stage.ts'
@@ -51,6 +55,14 @@ export const surfaces = {
     if (String(about['notChecked']).includes('not known yet')) return { ...fromText('unjudged', reason), state: 'fine' }
     return fromText(reason.startsWith('Unconfirmed') ? 'unconfirmed' : 'certain', reason)
   },
+  async lag(cluster, stage) {
+    const runningApp = waitBeforeDiagnosis(cluster, stage) as unknown as AppCalls
+    const sources = { runningApp, isWatching: false, signal: new AbortController().signal } as DiagnosisSources
+    const diagnoses = await diagnoseGroups([{ group, lag: unknownLag, asOfMs: 0 }], sources)
+    const [reason = ''] = formatLagReasons(diagnoses, 1)
+    if (reason.includes('not known yet')) return { certainty: 'unjudged', state: 'fine', text: reason }
+    return fromText(reason.startsWith(`${group}: Unconfirmed`) ? 'unconfirmed' : 'certain', reason)
+  },
   async ui(cluster, { sleep }) {
     // A page polls, while the group's past is read in the background.
     for (let poll = 0; poll < 3; poll++) await cluster.call('findings.group', { group }).then(() => sleep(2_000))
@@ -67,7 +79,7 @@ export function toClusterApi({ callAsMcp, connection }: WorkbenchInProcess): Clu
   return { connection, call: callOnConnection, isSampledByApp: false } as unknown as ClusterApi
 }
 
-/** The tool retries with Node's timers, during which virtual time would race ahead. So its first diagnosis already spans a commit. */
+/** `lag` and MCP retry with Node's timers, during which virtual time would race ahead. So their first diagnosis already spans a commit. */
 function waitBeforeDiagnosis(cluster: ClusterApi, { sleep }: IncidentStage): ClusterApi {
   const call: ClusterApi['call'] = async (name, input) => {
     if (name === 'findings.group') await cluster.call(name, input).then(() => sleep(7_000))

@@ -1,4 +1,5 @@
 // A group whose commits follow a script, so that the truth is known, and observers that connect to it as to a remote cluster.
+import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-records.ts'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -22,14 +23,16 @@ export const incidentKinds = [
   'crash',
 ] as const
 
-/** Times are in seconds since the group's first commit. */
+/** Times are in seconds since the group's members started. */
 export interface Incident {
-  readonly kind: (typeof incidentKinds)[number] | 'never-commits'
+  readonly kind: (typeof incidentKinds)[number] | 'never-commits' | 'loss'
   readonly startsAt: number
-  /** The partition of a poison record or a hot key. */
+  /** The partition of a poison record, a hot key or a loss. */
   readonly partition: number
   /** Default: only `billing`. */
   readonly groups?: readonly string[]
+  /** Default: at once. */
+  readonly firstCommitAt?: number
 }
 
 /** A hung consumer leaves its group after `max.poll.interval.ms`. */
@@ -38,6 +41,9 @@ export const evictedAfter = 300
 export const expiredAfter = 45
 /** An operator skips the poison record, and the consumer blocks on the next one. */
 export const resetAfter = 60
+/** The records behind a poison record are deleted, except for those of the last 20 s. */
+export const deletedAfter = 90
+export const lostRecords = 210
 const partitions = [0, 1, 2]
 const usualRate = 3
 const value = new Uint8Array(1)
@@ -75,7 +81,7 @@ export function simulateIncident(incident: Incident, play: (stage: IncidentStage
 }
 
 async function runApplications(incident: Incident, { client, sleepUntil }: IncidentStage): Promise<never> {
-  const { kind, startsAt, groups = [group] } = incident
+  const { kind, startsAt, groups = [group], firstCommitAt = 0 } = incident
   const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
   const join = () =>
     Promise.all(
@@ -109,8 +115,13 @@ async function runApplications(incident: Incident, { client, sleepUntil }: Incid
         members = await join()
       }
     }
+    if (kind === 'loss' && elapsed === deletedAfter) {
+      const { partition, offset } = rows[incident.partition]!
+      await deleteRecordsBefore(client, [{ topic, partition, beforeOffset: offset + lostRecords }])
+    }
     const hasStopped = kind === 'never-commits' || ((kind === 'evicted' || kind === 'crash') && elapsed >= 0)
-    if (second % commitInterval === 0 && !hasStopped) await Promise.all(members.map(it => it.commitSync(rows)))
+    if (second >= firstCommitAt && second % commitInterval === 0 && !hasStopped)
+      await Promise.all(members.map(it => it.commitSync(rows)))
   }
 }
 
@@ -121,5 +132,5 @@ function findRates({ kind, partition: affected }: Incident, partition: number, e
   if (kind === 'slow') return { ...usual, consumed: 1 }
   if (partition !== affected) return usual
   if (kind === 'hot-key') return { produced: 4 * usualRate, consumed: 4 }
-  return kind === 'poison' || kind === 'reset' ? { ...usual, consumed: 0 } : usual
+  return kind === 'poison' || kind === 'reset' || kind === 'loss' ? { ...usual, consumed: 0 } : usual
 }

@@ -1,14 +1,18 @@
 // For random incidents and moments of connecting, every surface tells the truth about a group, within the certainty that it states.
 import { expect, it } from 'vitest'
+import { listHeadlines } from '../../../src-main/cli/own/lag/history-output.ts'
 import { bulk } from '../../helpers/project/bulk.ts'
 import { seededRandom } from '../../helpers/simulation/sim-random.ts'
 import { type Account, certainties, surfaces, toClusterApi } from './group-surfaces.ts'
 import {
+  deletedAfter,
   evictedAfter,
   expiredAfter,
+  group,
   type Incident,
   incidentKinds,
   type IncidentStage,
+  lostRecords,
   resetAfter,
   simulateIncident,
   topic,
@@ -91,3 +95,47 @@ it.each(cases)('seed $seed: $kind', ({ incident, asksAt, earlyConnectsAt }) =>
     })
   }),
 )
+
+it.each(cases.slice(0, bulk(1, 4)))('seed $seed: every surface leads with the same loss', ({ incident }) =>
+  simulateIncident({ ...incident, kind: 'loss' }, async stage => {
+    const { startsAt, partition } = incident
+    await stage.sleepUntil(startsAt - 20)
+    await stage.connect(async early => {
+      const watcher = toClusterApi(early)
+      for (let second = startsAt - 20; second < startsAt + deletedAfter + 70; second += 10)
+        await watcher.call('findings.recent', {}).then(() => stage.sleepUntil(second + 10))
+      await stage.connect(async latecomer => {
+        for (const [observer, cluster] of Object.entries({ late: toClusterApi(latecomer), watched: watcher })) {
+          for (const [name, ask] of Object.entries(surfaces))
+            expect.soft((await ask(cluster, stage)).text, `${name}, ${observer}`).toContain(`${lostRecords} records were deleted`)
+          const toMs = Math.floor(stage.env.clock.nowMs())
+          const [headline] = listHeadlines(
+            await cluster.call('groups.account', { group, fromMs: toMs - 600_000, toMs, bytesMax: null }),
+          )
+          expect.soft(headline, observer).toContain(`${lostRecords} records of ${topic}-${partition}: they were deleted`)
+
+          // The records that would date the stall are gone, so a latecomer knows only a bound.
+          const { findings, unconfirmed } = (await cluster.call('findings.group', { group }))!
+          const stall = findings.find(it => it.id === 'member-stuck') ?? unconfirmed
+          const errorSeconds = stage.toSecond(stall?.sinceMs ?? Number.NaN) - startsAt
+          expect.soft(errorSeconds, observer).toBeGreaterThan(-toleranceSeconds)
+          if (observer === 'watched' || !stall?.isSinceBound) expect.soft(errorSeconds, observer).toBeLessThan(toleranceSeconds)
+        }
+      })
+    })
+  }),
+)
+
+it('does not report a group whose second commit takes as long as its first', () =>
+  simulateIncident({ kind: 'rare-commits', startsAt: 0, partition: 0, firstCommitAt: 180 }, async stage => {
+    await stage.sleepUntil(5)
+    await stage.connect(async early => {
+      for (let second = 10; second <= 350; second += 10) {
+        expect(await toClusterApi(early).call('findings.recent', {})).toEqual([])
+        await stage.sleepUntil(second)
+      }
+      await stage.connect(async latecomer => {
+        expect(await surfaces.doctor(toClusterApi(latecomer))).toMatchObject({ state: 'fine' })
+      })
+    })
+  }))
