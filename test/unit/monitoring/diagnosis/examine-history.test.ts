@@ -13,3 +13,15 @@ it('takes the produce rate from the past while the samples span only one batch',
   progress.beginWith(estimate)
   expect(examineHistory({ detail: readAt(60), progress }, []).diagnosis.writtenPerSecond).toBe(10)
 })
+
+it('raises no finding for a stall that only the past shows', () => {
+  const readAt = (second: number) => reading(second, [[40, 100 + second, 'a']])
+  const [estimate, progress] = [new GroupProgress(), new GroupProgress()]
+  for (let second = 0; second <= 200; second++) estimate.add(toOffsetSample(readAt(second)))
+  for (const second of [199, 200]) progress.add(toOffsetSample(readAt(second)))
+  progress.beginWith(estimate)
+  expect(examineHistory({ detail: readAt(200), progress }, [])).toMatchObject({
+    drafts: [],
+    diagnosis: { findings: [], unconfirmed: { id: 'member-stuck' } },
+  })
+})

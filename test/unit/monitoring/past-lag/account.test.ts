@@ -32,3 +32,12 @@ it('says that a group without commits cannot be judged', () => {
   expect(noteMissingCommits({ ...range, ...nothing }).omissions).toMatchObject([{ reason: 'uncommitted' }])
   expect(noteMissingCommits({ ...range, ...nothing, activity: [{ ...range, kind: 'silent' as const }] }).omissions).toEqual([])
 })
+
+it('counts the records that were seen to be deleted, and keeps the bound of the commit that skipped them', () => {
+  const skip = { atMs: 200_000, topic: 't', partition: 0, fromOffset: 135, recordsMax: 390 }
+  const times = { sinceMs: 150_000, fromMs: 150_000, toMs: 151_000 }
+  const jump = { cause: 'deletion', topic: 't', partition: 0, from: 135, to: 393, ...times } as const
+  expect(overlaySampled({ ...nothing, skips: [skip] }, { range, gaps, stalls: [], jumps: [jump] }).skips).toEqual([
+    { ...skip, deletedRecords: 258 },
+  ])
+})
