@@ -4,6 +4,7 @@ import type { PartitionState } from '../../../../src-main/monitoring/diagnosis/g
 import { findStalledPartitions } from '../../../../src-main/monitoring/diagnosis/groups/stalled-partitions.ts'
 
 const nowMs = 10_000_000
+const context = { nowMs, progress: { firstCommitAfterMs: 0 } } as GroupDiagnosisContext
 
 interface Situation {
   /** Undefined if the commit interval is unknown. */
@@ -22,7 +23,7 @@ function isStalled({ intervalMs, partition, fetched }: Situation, stalledMs: num
     isCommitIntervalKnown: intervalMs !== undefined,
     activity: fetched && { position },
   }
-  return findStalledPartitions({ nowMs } as GroupDiagnosisContext, member as unknown as MemberContext).length > 0
+  return findStalledPartitions(context, member as unknown as MemberContext).length > 0
 }
 
 const stopped = { requestedMs: nowMs - 15_000 }
@@ -55,7 +56,7 @@ it('finds a partition that was paused before its first commit, although the memb
   const other = { committed: 100, nextOffset: 100, waitingRecords: 0, stalledMs: 0 } as PartitionState
   const position = (partition: PartitionState) => ({ deliveredEnd: 50, requestedMs: nowMs - partition.stalledMs })
   const member = { partitions: [paused, other], commitIntervalMs: 1_000, isCommitIntervalKnown: true, activity: { position } }
-  expect(findStalledPartitions({ nowMs } as GroupDiagnosisContext, member as unknown as MemberContext)).toEqual([paused])
+  expect(findStalledPartitions(context, member as unknown as MemberContext)).toEqual([paused])
 })
 
 it.each<[string, Situation]>([
@@ -82,5 +83,21 @@ it.each([
     isCommitIntervalKnown: true,
     activity: { position: ({ partition }: PartitionState) => positions[partition] },
   }
-  expect(findStalledPartitions({ nowMs } as GroupDiagnosisContext, member as unknown as MemberContext)).toHaveLength(stalledCount)
+  expect(findStalledPartitions(context, member as unknown as MemberContext)).toHaveLength(stalledCount)
+})
+
+it.each([
+  [0, 150_000],
+  [100_000, 205_000],
+  [3_600_000, 300_000],
+])('after a first commit that took %i ms, the second is overdue after %i ms', (firstCommitAfterMs, limitMs) => {
+  const countStalled = (stalledMs: number) => {
+    const member = {
+      partitions: [{ stalledMs, nextOffset: 0 }],
+      commitIntervalMs: null,
+      isCommitIntervalKnown: false,
+    } as unknown as MemberContext
+    return findStalledPartitions({ nowMs, progress: { firstCommitAfterMs } } as GroupDiagnosisContext, member).length
+  }
+  expect([limitMs - 1, limitMs].map(countStalled)).toEqual([0, 1])
 })
