@@ -1,36 +1,33 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { readFindings } from '../../src-main/cli/own/read-findings.ts'
+import { toClusterApi } from '../helpers/app/cluster-api.ts'
 import { slowPolling } from '../helpers/app/verdicts.ts'
-import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { openLocalWorkbench, runBrokersInThisThread } from '../helpers/app/workbench-in-process.ts'
 import { steadyEnv } from '../helpers/waiting/steady-env.ts'
-import { toClusterApi } from '../simulation/diagnosis/group-surfaces.ts'
 
 const topic = 'orders'
 
 it('doctor names a group of the local cluster that fell behind before sampling began', async () => {
-  const realNow = Date.now
-  let skippedMs = -90_000
-  const clock = vi.spyOn(Date, 'now').mockImplementation(() => realNow() + skippedMs)
-  onTestFinished(() => clock.mockRestore())
+  let shiftMs = -90_000
+  const createEnv: typeof steadyEnv = logger => {
+    const env = steadyEnv(logger)
+    return { ...env, clock: { ...env.clock, nowMs: () => env.clock.nowMs() + shiftMs } }
+  }
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  const workbench = await openLocalWorkbench(folder, {
-    brokers: 1,
-    port: 0,
-    hasUi: false,
-    overrides: { 'offsets.topic.num.partitions': '1' },
-  })
+  const options = { brokers: 1, port: 0, hasUi: false, overrides: { 'offsets.topic.num.partitions': '1' } }
+  const workbench = await openLocalWorkbench(folder, options, runBrokersInThisThread(createEnv))
   onTestFinished(() => workbench.close())
   await workbench.start()
   const bootstrap = `127.0.0.1:${workbench.host.view.value.brokers[0]?.port}`
-  const client = createClient({ bootstrap, clientId: 'billing-1' }, steadyEnv())
+  const client = createClient({ bootstrap, clientId: 'billing-1' }, createEnv())
   onTestFinished(() => client.close())
   await createTopics(client, [{ name: topic, partitions: 1 }])
   const producer = new KafkaProducer({ 'linger.ms': 0 }, client)
@@ -38,8 +35,8 @@ it('doctor names a group of the local cluster that fell behind before sampling b
   onTestFinished(() => consumer.close())
   consumer.subscribe([topic])
   while (consumer.assignment().length === 0) await consumer.poll(100)
-  for (let offset = 20; skippedMs < 0; offset += 20) {
-    skippedMs += 5_000
+  for (let offset = 20; shiftMs < 0; offset += 20) {
+    shiftMs += 5_000
     await Promise.all(Array.from({ length: 50 }, () => producer.send({ topic, partition: 0, key: null, value: null })))
     await consumer.commitSync([{ topic, partition: 0, offset }])
   }

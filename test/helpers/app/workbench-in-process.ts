@@ -81,7 +81,7 @@ export async function openLocalWorkbench(
     volume,
     ...options
   }: Partial<LocalClusterOptions> & { readonly hasRegistry?: boolean; readonly hasUi?: boolean; readonly volume?: Volume } = {},
-  run: RunBroker = brokersInThisThread,
+  run: RunBroker = runBrokersInThisThread(),
 ): Promise<LocalWorkbench> {
   const complaints: string[] = []
   const cluster = await openLocalCluster(
@@ -127,10 +127,18 @@ export async function openLocalWorkbench(
   return { ...inProcess(api, 'local', folder, close), ...own, pendingWrites: api.pendingWrites }
 }
 
-const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeLevels) => {
+export const runBrokersInThisThread =
+  (createEnv = steadyEnv): RunBroker =>
+  (...args) =>
+    runBroker(createEnv, ...args)
+
+function runBroker(
+  createEnv: typeof steadyEnv,
+  ...[properties, onEvent, onRecovery, beforeLevels]: Parameters<RunBroker>
+): ReturnType<RunBroker> {
   const logger: Logger = { write: (level, event, fields = {}) => onEvent({ level, event, fields }) }
   // In the test's own thread, a broker can neither be paused nor have a slow disk.
-  const faults = new BrokerFaults(steadyEnv(logger), () => undefined)
+  const faults = new BrokerFaults(createEnv(logger), () => undefined)
   const clusterReady = deferred<number>()
   const started = startBroker(
     brokerConfig(withLateRetention(properties), () => undefined),

@@ -7,7 +7,6 @@ import { formatLagReasons } from '../../../src-main/cli/own/lag/lag-reasons.ts'
 import { readFindings } from '../../../src-main/cli/own/read-findings.ts'
 import { unknownLag } from '../../../src-main/contract/lag.ts'
 import type { UnconfirmedFinding } from '../../../src-main/contract/views/findings.ts'
-import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 import { group, type IncidentStage } from './incident-stage.ts'
 
 /** From the least knowledge to the most. */
@@ -73,11 +72,6 @@ export const surfaces = {
     return isUnjudged ? { certainty: 'unjudged', state: 'fine', text } : fromText('certain', text)
   },
 } satisfies Record<string, Surface>
-
-export function toClusterApi({ callAsMcp, connection }: WorkbenchInProcess): ClusterApi {
-  const callOnConnection = (name: never, input: object) => callAsMcp(name, { ...input, connection } as never)
-  return { connection, call: callOnConnection, isSampledByApp: false } as unknown as ClusterApi
-}
 
 /** `lag` and MCP retry with Node's timers, during which virtual time would race ahead. So their first diagnosis already spans a commit. */
 function waitBeforeDiagnosis(cluster: ClusterApi, { sleep }: IncidentStage): ClusterApi {

@@ -5,7 +5,8 @@ import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offse
 import { KafkaShareConsumer } from '../../../broker-core/client/share/share-consumer.ts'
 import { aclOperation, aclPattern, aclPermission, aclResource } from '../../../broker-core/kafka/model/acls.ts'
 import { readFindings } from '../../../src-main/cli/own/read-findings.ts'
-import { surfaces, toClusterApi } from './group-surfaces.ts'
+import { toClusterApi } from '../../helpers/app/cluster-api.ts'
+import { surfaces } from './group-surfaces.ts'
 import { group, type Incident, type IncidentStage, simulateIncident, topic } from './incident-stage.ts'
 
 const offsetsTopic = '__consumer_offsets'

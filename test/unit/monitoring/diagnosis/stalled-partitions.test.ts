@@ -4,17 +4,18 @@ import type { PartitionState } from '../../../../src-main/monitoring/diagnosis/g
 import { findStalledPartitions } from '../../../../src-main/monitoring/diagnosis/groups/stalled-partitions.ts'
 
 const nowMs = 10_000_000
-const context = { nowMs, progress: { firstCommitAfterMs: 0 } } as GroupDiagnosisContext
+const createContext = (firstCommitAfterMs = 0) => ({ nowMs, progress: { firstCommitAfterMs } }) as GroupDiagnosisContext
 
 interface Situation {
   /** Undefined if the commit interval is unknown. */
   readonly intervalMs?: number
+  readonly firstCommitAfterMs?: number
   readonly partition?: object
   /** Overrides the position of a member that has just fetched the waiting records once. */
   readonly fetched?: object
 }
 
-function isStalled({ intervalMs, partition, fetched }: Situation, stalledMs: number): boolean {
+function isStalled({ intervalMs, firstCommitAfterMs = 0, partition, fetched }: Situation, stalledMs: number): boolean {
   const state = { committed: 100, nextOffset: 100, waitingRecords: 50, stalledMs, ...partition } as PartitionState
   const position = () => ({ offset: 100, deliveries: 1, requestedMs: nowMs, ...fetched })
   const member = {
@@ -23,7 +24,7 @@ function isStalled({ intervalMs, partition, fetched }: Situation, stalledMs: num
     isCommitIntervalKnown: intervalMs !== undefined,
     activity: fetched && { position },
   }
-  return findStalledPartitions(context, member as unknown as MemberContext).length > 0
+  return findStalledPartitions(createContext(firstCommitAfterMs), member as unknown as MemberContext).length > 0
 }
 
 const stopped = { requestedMs: nowMs - 15_000 }
@@ -56,7 +57,7 @@ it('finds a partition that was paused before its first commit, although the memb
   const other = { committed: 100, nextOffset: 100, waitingRecords: 0, stalledMs: 0 } as PartitionState
   const position = (partition: PartitionState) => ({ deliveredEnd: 50, requestedMs: nowMs - partition.stalledMs })
   const member = { partitions: [paused, other], commitIntervalMs: 1_000, isCommitIntervalKnown: true, activity: { position } }
-  expect(findStalledPartitions(context, member as unknown as MemberContext)).toEqual([paused])
+  expect(findStalledPartitions(createContext(), member as unknown as MemberContext)).toEqual([paused])
 })
 
 it.each<[string, Situation]>([
@@ -83,7 +84,7 @@ it.each([
     isCommitIntervalKnown: true,
     activity: { position: ({ partition }: PartitionState) => positions[partition] },
   }
-  expect(findStalledPartitions(context, member as unknown as MemberContext)).toHaveLength(stalledCount)
+  expect(findStalledPartitions(createContext(), member as unknown as MemberContext)).toHaveLength(stalledCount)
 })
 
 it.each([
@@ -91,13 +92,5 @@ it.each([
   [100_000, 205_000],
   [3_600_000, 300_000],
 ])('after a first commit that took %i ms, the second is overdue after %i ms', (firstCommitAfterMs, limitMs) => {
-  const countStalled = (stalledMs: number) => {
-    const member = {
-      partitions: [{ stalledMs, nextOffset: 0 }],
-      commitIntervalMs: null,
-      isCommitIntervalKnown: false,
-    } as unknown as MemberContext
-    return findStalledPartitions({ nowMs, progress: { firstCommitAfterMs } } as GroupDiagnosisContext, member).length
-  }
-  expect([limitMs - 1, limitMs].map(countStalled)).toEqual([0, 1])
+  expect([limitMs - 1, limitMs].map(stalledMs => isStalled({ firstCommitAfterMs }, stalledMs))).toEqual([false, true])
 })
