@@ -11,7 +11,7 @@ import {
   type LocalCluster,
   type StopMemory,
 } from '../local-cluster/open-local-cluster.ts'
-import type { AutomaticServices } from '../local-cluster/project-ports.ts'
+import type { ServicePortRequests } from '../local-cluster/project-ports.ts'
 import { withRestoreAdvice } from '../local-cluster/snapshots/saved-snapshots.ts'
 import { hasReason } from '../base/failures.ts'
 import type { Notices } from '../base/notices.ts'
@@ -24,7 +24,7 @@ interface AppClusterOptions extends ExtraListenerOptions, Pick<ServeOptions, 'br
   readonly isTemporary: boolean
   readonly security?: ServeOptions['security']
   readonly stopMemory?: StopMemory | undefined
-  readonly automaticServices: AutomaticServices | undefined
+  readonly servicePortRequests: ServicePortRequests | undefined
 }
 
 interface AppCluster {
@@ -47,14 +47,25 @@ export async function openAppCluster(options: AppClusterOptions, threads: Broker
     stopMemory,
     containers,
     extraListeners,
-    automaticServices,
+    servicePortRequests,
   } = options
   // A broker's events are reported differently while the cluster is starting.
   let isStarting = false
   // The threads load the brokers' code while the cluster is being opened.
   if (!stopMemory?.wasStopped) threads.prepare(brokers ?? defaultBrokers)
   const cluster = await openLocalCluster(
-    { dataDirectory, isTemporary, brokers, port, overrides, security, stopMemory, containers, extraListeners, automaticServices },
+    {
+      dataDirectory,
+      isTemporary,
+      brokers,
+      port,
+      overrides,
+      security,
+      stopMemory,
+      containers,
+      extraListeners,
+      servicePortRequests,
+    },
     {
       run: threads.run,
       createFaultInjector,

@@ -16,6 +16,8 @@ export interface AppContentsOptions extends ResolvedProject {
 }
 
 export interface AppContents {
+  /** Whether the last `apply` has left something out, or has found a difference. */
+  readonly differsFromFile: boolean
   /** Applies the current contents, and tells the user what was left out. */
   apply(): Promise<void>
   /** Applies other contents, which a later reset then uses too. */
@@ -127,7 +129,14 @@ export function createAppContents(
   }
 
   host.prepareAfterReplacement(cause => (cause === 'reset' ? apply().then(() => []) : protectRestore()))
-  return { apply, update, startFresh }
+  return {
+    apply,
+    update,
+    startFresh,
+    get differsFromFile() {
+      return lastReport.skipped.length + lastReport.differences.length > 0
+    },
+  }
 }
 
 const listUndeclaredProperties = ({ chosen = {}, overrides }: ClusterShape): string[] =>

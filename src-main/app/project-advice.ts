@@ -21,5 +21,7 @@ export const differenceTitle = 'Differs from the file'
 export const freshAdvice =
   'To get exactly what the file declares, run brokerbench up --fresh. It keeps the current cluster as a snapshot.'
 
+export const strictFailure = 'up --strict has failed, because the cluster does not match the project’s file.'
+
 export const describeUndo = (snapshot: string): string =>
   `The cluster was reset. To undo that, run: brokerbench snapshots restore "${snapshot}"`

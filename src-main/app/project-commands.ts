@@ -22,6 +22,8 @@ export interface ServerProcess {
 export interface ProjectStatus {
   readonly fields: ReadyFields
   readonly pid: number
+  /** As found by the last start or reset. Missing before 0.7.0. */
+  readonly differsFromFile?: boolean
 }
 
 export interface AppliedProject extends ProjectStatus, ContentsReport {
@@ -49,7 +51,7 @@ interface ProjectParts {
 export function createProjectCommands({ host, contents, server, getRegistryUrl, resume }: ProjectParts): ProcessCommands {
   async function describe(): Promise<ProjectStatus> {
     const fields = (await server?.describe()) ?? { bootstrap: host.bootstrap, registry: getRegistryUrl() }
-    return { fields, pid: process.pid }
+    return { fields, pid: process.pid, differsFromFile: contents.differsFromFile }
   }
   async function resolveRequest(input: unknown) {
     const requested = await resolveProject(input as ServeOptions)

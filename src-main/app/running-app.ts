@@ -6,6 +6,7 @@ import { brokersInThreads, brokerThreadEntry, type BrokerThreads } from '../loca
 import { listClientPorts } from '../local-cluster/cluster-shape.ts'
 import { refuseForeignFiles } from '../local-cluster/data/data-directory.ts'
 import type { ExtraListenerOptions, LocalCluster, StopMemory } from '../local-cluster/open-local-cluster.ts'
+import type { ServicePortRequests } from '../local-cluster/project-ports.ts'
 import type { Port, ToWindow } from '../contract/messages.ts'
 import { newNotices, type Notices } from '../base/notices.ts'
 import type { LocalRegistry } from './local-registry.ts'
@@ -47,6 +48,7 @@ export interface AppOptions
   readonly httpApi?: HttpApiSettings | undefined
   /** The caller will serve the UI to browsers, and the user has not chosen its port. */
   readonly hasAutomaticUiPort?: boolean
+  readonly uiPort?: number | undefined
   /** The brokers' worker threads, which the caller may start early. By default they are created here. `discard` ends unused ones. */
   readonly threads?: BrokerThreads | undefined
   /** Lets `up` print this process's addresses, and `down` stop it. */
@@ -63,6 +65,8 @@ export interface RunningApp {
   schemasRead(): Promise<void>
   /** Returns a function that restores the current schemas, or undefined without a schema registry. */
   checkpointSchemas(): Promise<(() => Promise<void>) | undefined>
+  /** Whether the start has left something unapplied, or has found a difference from the project's file. */
+  readonly differsFromFile: boolean
   readonly notices: Notices
   readonly api: ControlApi
   /** Undefined before `startCluster`, and if no port could be opened. */
@@ -84,11 +88,11 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   if (options.open?.kind === 'directory') await checkOpenable(options.open.path, notices)
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
   const { isEphemeral = false, isTemporary = isEphemeral } = options
-  const automaticServices = findAutomaticServices(options)
+  const servicePortRequests = findServicePortRequests(options)
   // `options.open` names a remote cluster or a log directory to show instead of a local cluster.
   const appCluster =
     options.open === undefined
-      ? await openAppCluster({ ...options, dataDirectory, isTemporary, automaticServices }, threads, notices)
+      ? await openAppCluster({ ...options, dataDirectory, isTemporary, servicePortRequests }, threads, notices)
       : undefined
   const cluster = appCluster?.cluster
   // `running.json` tells the CLI where the app is listening. An old one, as in a copied directory, could point to another process.
@@ -179,6 +183,9 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     get registryUrl() {
       return registry.value?.url
     },
+    get differsFromFile() {
+      return contents?.differsFromFile === true
+    },
     schemasRead,
     checkpointSchemas: () => schemasRead().then(() => registry.value?.checkpoint()),
     notices,
@@ -196,10 +203,13 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
 }
 
 /** Undefined unless this is the persistent cluster of a project. */
-const findAutomaticServices = (options: AppOptions) =>
+const findServicePortRequests = (options: AppOptions): ServicePortRequests | undefined =>
   options.project === undefined || options.isEphemeral === true
     ? undefined
-    : { registry: hasAutomaticRegistryPort(options), ui: options.hasAutomaticUiPort === true }
+    : {
+        registry: hasAutomaticRegistryPort(options) ? 'automatic' : options.registryPort,
+        ui: options.hasAutomaticUiPort === true ? 'automatic' : options.uiPort,
+      }
 
 /** Creates the data directory if necessary. Throws if it has files of another program, or settings from a newer release. */
 function prepareDataDirectory(options: AppOptions): string {

@@ -1,4 +1,5 @@
 // Checks for new releases of the desktop app, and downloads and installs them.
+import { isNewer } from '../base/process/installation.ts'
 import type { Notices } from '../base/notices.ts'
 import { messageOf } from '../base/process/process-end.ts'
 import type { DesktopStateStore } from './desktop-state.ts'
@@ -11,19 +12,6 @@ export const isCheckDue = (checkedAtMs: number, nowMs: number): boolean =>
 
 /** Reads the version from a release address: `…/releases/latest` redirects to `…/releases/tag/v1.2.3`. */
 export const parseReleaseVersion = (address: string): string | undefined => /\/v?(\d{1,6}\.\d{1,6}\.\d{1,6})$/.exec(address)?.[1]
-
-/** Compares two versions such as `1.2.3`. A pre-release (`1.2.3-beta.1`) is older than its release. */
-export function isNewer(candidate: string, current: string): boolean {
-  const candidateNumbers = parseVersionNumbers(candidate)
-  const currentNumbers = parseVersionNumbers(current)
-  const firstDifference = candidateNumbers.findIndex((number, index) => number !== currentNumbers[index])
-  if (firstDifference === -1) return isPreRelease(current) && !isPreRelease(candidate)
-  return (candidateNumbers[firstDifference] as number) > (currentNumbers[firstDifference] ?? 0)
-}
-
-const isPreRelease = (version: string): boolean => version.includes('-')
-
-const parseVersionNumbers = (version: string): number[] => (version.split(/[-+]/)[0] as string).split('.').map(Number)
 
 /** A newer version and the state of its installation. `manual` means that the app cannot install it. */
 export interface Update {

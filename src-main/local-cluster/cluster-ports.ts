@@ -13,7 +13,7 @@ import {
   type IsPortFree,
   type PortReservations,
 } from './port-choice.ts'
-import { type AutomaticServices, chooseProjectPorts, type ServicePorts } from './project-ports.ts'
+import { type ServicePortRequests, chooseProjectPorts, type ServicePorts } from './project-ports.ts'
 
 export const localBrokerAddress = '127.0.0.1'
 
@@ -23,7 +23,7 @@ interface PortOptions {
   /** The first client port. 0 means any free ports. Undefined prefers those of the last run. */
   readonly port: number | undefined
   /** Set for a project, whose services get their ports together with the brokers. */
-  readonly automaticServices?: AutomaticServices | undefined
+  readonly servicePortRequests?: ServicePortRequests | undefined
 }
 
 type PortPlan =
@@ -75,17 +75,17 @@ export async function planClusterPorts(
 
 /** Reserves a project's ports. Returns `file` with the brokers on these ports, so that the other steps keep them. */
 async function applyProjectPorts(
-  { port, automaticServices }: PortOptions,
+  { port, servicePortRequests }: PortOptions,
   file: ClusterFile,
   reservePort: ReservePort,
   warn: (detail: string) => void,
 ): Promise<{ readonly file: ClusterFile; readonly servicePorts?: ServicePorts }> {
-  if (automaticServices === undefined) return { file }
+  if (servicePortRequests === undefined) return { file }
   const request = {
     host: localBrokerAddress,
     brokerCount: file.brokers + file.added.length,
     port,
-    automatic: automaticServices,
+    services: servicePortRequests,
     lastBrokerPorts: [...file.ports, ...file.added.map(broker => broker.port)],
     lastServicePorts: file.servicePorts,
   }

@@ -32,7 +32,7 @@ import { serverPropertiesProblem, withStartableProperties } from './server-prope
 import { secureDirectory, type SecuringParts } from './security/secure-directory.ts'
 import { createUsers } from './security/cluster-users.ts'
 import { createPortReservations, type IsPortFree, type PortReservations } from './port-choice.ts'
-import type { AutomaticServices, ServicePorts } from './project-ports.ts'
+import type { ServicePortRequests, ServicePorts } from './project-ports.ts'
 import { realVolume, type Volume } from './snapshots/linked-copy.ts'
 import { removeLeftovers, withRestoreAdvice } from './snapshots/saved-snapshots.ts'
 import { finishEarlierRestore } from './snapshots/swap-brokers.ts'
@@ -61,7 +61,7 @@ export interface LocalClusterOptions extends ExtraListenerOptions, Pick<ClusterS
   /** The first client port. 0 means any free ports. Undefined prefers those of the last run. */
   readonly port: number | undefined
   /** Set for a project, whose services get their ports together with the brokers. */
-  readonly automaticServices?: AutomaticServices | undefined
+  readonly servicePortRequests?: ServicePortRequests | undefined
   /** Server properties from the command line. */
   readonly overrides: Readonly<Record<string, string>>
   /** Secures the cluster permanently. `names` are the host names that clients use for the brokers, besides localhost. */
@@ -84,7 +84,7 @@ export interface LocalClusterEnv {
 
 export interface LocalCluster {
   readonly host: ClusterHost
-  /** The ports that are reserved for a project's `automaticServices`. */
+  /** The ports that are reserved for a project's `servicePortRequests`. */
   readonly servicePorts?: ServicePorts | undefined
   /** Whether a snapshot has been restored, also while no cluster was running, and its records may still expire by default. */
   readonly hasUnprotectedRestore: boolean

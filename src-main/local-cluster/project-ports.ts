@@ -1,6 +1,8 @@
 // Chooses the ports of a project's brokers, schema registry and workbench together. An application that reached the brokers of one
 // project and the registry of another would produce records with the wrong schema ids. So the ports come in *blocks*: the first has
-// 9092, 8081 and 9080, the second 9192, 8181 and 9180, and so on. A project keeps its block until another program is using it.
+// 9092, 8081 and 9080, the second 9192, 8181 and 9180, and so on. A project leaves its block only if a broker's port is taken.
+// A service whose port is taken moves alone, to the next free one. Every move is permanent, or the order in which two projects start
+// would decide which registry is where.
 import { defaultPort, findNextFreePorts, findTaken, type IsPortFree, listConsecutive } from './port-choice.ts'
 
 export interface ServicePorts {
@@ -10,8 +12,8 @@ export interface ServicePorts {
 
 export const defaultServicePorts: ServicePorts = { registry: 8081, ui: 9080 }
 
-/** True for a service that will listen, and whose port the user has not chosen. */
-export type AutomaticServices = Readonly<Record<keyof ServicePorts, boolean>>
+/** `automatic` if the service will listen and the user has not chosen its port. Otherwise, the chosen port, if there is one. */
+export type ServicePortRequests = Readonly<Record<keyof ServicePorts, 'automatic' | number | undefined>>
 
 interface ProjectPorts extends ServicePorts {
   /** Empty if the user has chosen the brokers' ports. */
@@ -23,37 +25,44 @@ export interface ProjectPortRequest {
   readonly brokerCount: number
   /** The first broker's port, if the user has chosen one. 0 means any free ports. */
   readonly port: number | undefined
-  readonly automatic: AutomaticServices
+  readonly services: ServicePortRequests
   readonly lastBrokerPorts: readonly number[]
   /** Undefined for a new project, and for one from 0.5.0. */
   readonly lastServicePorts: ServicePorts | undefined
 }
 
 interface ProjectPortChoice extends ProjectPorts {
-  /** Set if a port differs from that of the last run, or from the default in the first run. */
+  /** Set if a port differs from that of the last run, or from the default. */
   readonly warning: string | undefined
 }
+
+const serviceNames = ['registry', 'ui'] as const
 
 const blockStep = 100
 /** The listeners for containers begin 10,000 above the first block. */
 const blockCount = 100
 
 export async function chooseProjectPorts(request: ProjectPortRequest, isFree: IsPortFree): Promise<ProjectPortChoice> {
-  const { host, automatic } = request
+  const { host, services } = request
   const expected = findExpectedPorts(request)
-  const preferred = { ...expected, ...findPreferredServicePorts(request) }
   const toChoice = (chosen: ProjectPorts, taken: readonly number[]): ProjectPortChoice => ({
     ...chosen,
-    warning: describeMove({ from: expected, to: chosen, taken }, automatic),
+    warning: describePorts({ from: expected, to: chosen, taken }, request),
   })
-  const taken = await findFirstTaken(request, preferred, isFree)
+  const taken = await findTaken(host, expected.brokers, isFree)
   if (taken.length > 0) return toChoice(await findFreeBlock(request, isFree), taken)
-  if (!automatic.ui || (await isFree(host, preferred.ui))) return toChoice(preferred, [])
-  // No application has the workbench's address, so the other ports stay.
+  const ports = { ...expected, ...findPreferredServicePorts(request) }
   const isUnassignedAndFree: IsPortFree = async (address, port) =>
-    port !== preferred.registry && !preferred.brokers.includes(port) && (await isFree(address, port))
-  const [ui] = await findNextFreePorts(host, preferred.ui + 1, 1, isUnassignedAndFree)
-  return toChoice({ ...preferred, ui: ui as number }, [preferred.ui])
+    ![...ports.brokers, ports.registry, ports.ui, services.registry, services.ui].includes(port) && (await isFree(address, port))
+  for (const name of serviceNames) {
+    // Choosing the default once is how a user undoes a move.
+    if (services[name] === defaultServicePorts[name]) ports[name] = defaultServicePorts[name]
+    if (services[name] !== 'automatic' || (await isFree(host, ports[name]))) continue
+    taken.push(ports[name])
+    const [port] = await findNextFreePorts(host, ports[name] + 1, 1, isUnassignedAndFree)
+    ports[name] = port as number
+  }
+  return toChoice(ports, taken)
 }
 
 function toBlock(index: number, { port, brokerCount }: ProjectPortRequest): ProjectPorts {
@@ -86,22 +95,14 @@ function findPreferredServicePorts({ port, lastBrokerPorts, lastServicePorts }: 
   return { ...defaultServicePorts, registry: defaultServicePorts.registry + (wasMoved ? offset : 0) }
 }
 
-/** Checks the registry only if the brokers' ports are free. A check reserves its port, and another project may be starting there. */
-async function findFirstTaken(
-  { host, automatic }: ProjectPortRequest,
-  { brokers, registry }: ProjectPorts,
-  isFree: IsPortFree,
-): Promise<readonly number[]> {
-  const taken = await findTaken(host, brokers, isFree)
-  return taken.length > 0 || !automatic.registry ? taken : await findTaken(host, [registry], isFree)
-}
-
 /** Skips the first block, because applications that use the default ports were probably meant for another cluster. */
 async function findFreeBlock(request: ProjectPortRequest, isFree: IsPortFree): Promise<ProjectPorts> {
   for (let index = 1; index < blockCount; index++) {
     const block = toBlock(index, request)
-    const taken = await findFirstTaken(request, block, isFree)
-    if (taken.length === 0 && (!request.automatic.ui || (await isFree(request.host, block.ui)))) return block
+    // Services are checked only if the brokers' ports are free. A check reserves its port, and another project may be starting there.
+    if ((await findTaken(request.host, block.brokers, isFree)).length > 0) continue
+    const servicePorts = serviceNames.filter(name => request.services[name] === 'automatic').map(name => block[name])
+    if ((await findTaken(request.host, servicePorts, isFree)).length === 0) return block
   }
   throw new Error(`cannot find free ports for the project: ${howToChoose}`)
 }
@@ -114,15 +115,33 @@ interface Move {
   readonly taken: readonly number[]
 }
 
-function describeMove({ from, to, taken }: Move, automatic: AutomaticServices): string | undefined {
-  const describe = (name: string, before: string | number, after: string | number) =>
-    before === after ? [] : [`${after} instead of ${before} for the ${name}`]
-  const changes = [
-    ...describe('brokers', from.brokers.join(', '), to.brokers.join(', ')),
-    ...(automatic.registry ? describe('schema registry', from.registry, to.registry) : []),
-    ...(automatic.ui ? describe('workbench', from.ui, to.ui) : []),
-  ]
-  if (changes.length === 0) return undefined
+function describePorts({ from, to, taken }: Move, request: ProjectPortRequest): string | undefined {
+  const defaults = toBlock(0, request)
+  const moves = listDifferences(from, to, request.services)
+  const nonDefaults = listDifferences(
+    { ...defaults, brokers: defaults.brokers.slice(0, 1) },
+    { ...to, brokers: to.brokers.slice(0, 1) },
+    request.services,
+  )
+  if (moves.length + nonDefaults.length === 0) return undefined
   const cause = taken.length === 0 ? '' : `port ${taken.join(', ')} is in use by another program, so `
-  return `${cause}from now on this project uses ${changes.join('; ')}. To choose other ports, ${howToChoose}`
+  const subject = moves.length === 0 ? 'this project' : `${cause}from now on this project`
+  const summary = `${subject} uses ${(moves.length === 0 ? nonDefaults : moves).map(it => it.text).join('; ')}`
+  if (nonDefaults.length === 0) return `${summary}. To choose other ports, ${howToChoose}`
+  return `${summary}. To return to the defaults, stop it and run: brokerbench up ${nonDefaults.map(it => it.undoFlag).join(' ')}`
+}
+
+/** Leaves out the ports that the user has chosen. */
+function listDifferences(
+  from: ProjectPorts,
+  to: ProjectPorts,
+  services: ServicePortRequests,
+): { text: string; undoFlag: string }[] {
+  const describe = (name: string, flag: string, before: string | number, after: string | number) =>
+    before === after ? [] : [{ text: `${after} instead of ${before} for the ${name}`, undoFlag: `--${flag} ${before}` }]
+  return [
+    ...describe('brokers', 'port', from.brokers.join(', '), to.brokers.join(', ')),
+    ...(services.registry === 'automatic' ? describe('schema registry', 'registry-port', from.registry, to.registry) : []),
+    ...(services.ui === 'automatic' ? describe('workbench', 'ui-port', from.ui, to.ui) : []),
+  ]
 }

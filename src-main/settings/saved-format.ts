@@ -44,12 +44,13 @@ export const parseAsText = (text: string) =>
 
 const clusterNumberFields = ['brokers', 'port', 'registryPort', 'uiPort', 'partitions', 'replicationFactor', 'generate']
 const numberFields = ['format', 'partition', 'keyVersion', 'valueVersion', ...clusterNumberFields]
+const flagFields = ['tombstone', 'placeholders', 'caseSensitive', 'validateNewSchemas']
 
 /** Converts the few fields that are numbers or booleans. */
 function convertScalar(name: unknown, value: unknown): unknown {
   if (typeof value !== 'string') return value
   if (numberFields.includes(String(name)) && /^\d+$/.test(value)) return Number(value)
-  const isFlag = name === 'tombstone' || name === 'placeholders' || name === 'caseSensitive'
+  const isFlag = flagFields.includes(String(name))
   return isFlag && /^(true|false)$/i.test(value) ? value.toLowerCase() === 'true' : value
 }
 

@@ -133,7 +133,10 @@ it('moves its ports together, and keeps them across a reset, a restore and a res
   // Windows cannot delete a locked file.
   if (process.platform !== 'win32') for (const name of ['.lock', 'up.lock']) rmSync(join(moved.dataDirectory, name))
   expect(await run('shop', 'down')).toMatchObject({ stdout: expect.stringContaining('Stopped') })
-  expect(await upWithoutPorts()).toMatchObject({ ports: moved.ports, stderr: expect.not.stringContaining('Ports moved') })
+  expect(await upWithoutPorts()).toMatchObject({
+    ports: moved.ports,
+    stderr: expect.stringContaining('Ports moved: this project uses'),
+  })
 })
 
 it('starts afresh with other brokers, undoes that, and keeps imported and restored records', { timeout: 180_000 }, async () => {

@@ -46,6 +46,8 @@ interface Step {
   readonly isNew?: boolean
   /** The compatibility level to set first. */
   readonly level?: string | undefined
+  /** Whether `validateNewSchemas` has to be turned off first. */
+  readonly disablesValidation: boolean
   /** Why the cluster's registry cannot take it, although an empty one can. */
   readonly conflict?: string
 }
@@ -93,7 +95,7 @@ export function prepareSchemas(schemas: readonly DeclaredSchema[], bundledSubjec
       (await orFailure('list the subjects', () => fetchSubjectNames(requireRegistry(context)))).size > 0,
     register: context =>
       runSteps(
-        schemas.map(declared => ({ declared })),
+        schemas.map(declared => ({ declared, disablesValidation: declared.validateNewSchemas === false })),
         requireRegistry(context),
       ),
   }
@@ -105,6 +107,18 @@ const toContent = ({ type, text, references }: DeclaredSchema, versions: Readonl
   schema: text.replaceAll('\r\n', '\n'),
   references: references.map(({ name, subject }) => ({ name, subject, version: versions.get(subject) ?? -1 })),
 })
+
+const withoutValidation = { validateNewSchemas: false }
+const validationAdvice = 'Only older registries accept this schema. To allow it, add “validateNewSchemas: false” to its entry.'
+
+function succeeds(action: () => unknown): boolean {
+  try {
+    action()
+    return true
+  } catch {
+    return false
+  }
+}
 
 function rehearse(schemas: readonly DeclaredSchema[], state: RegistryState, { keepsConflicts = false } = {}): RehearsedStep[] {
   const parsed = new ParsedVersions()
@@ -119,12 +133,13 @@ function rehearse(schemas: readonly DeclaredSchema[], state: RegistryState, { ke
     const level = compatibilityLevelOf(compatibility ?? readLevel(subject))
     if (level === undefined)
       throw badInput(prefixOrigin(origin, `compatibility must be one of ${compatibilityLevels.join(', ')}`))
-    const settings = { ...settingsFor(state, subject), compatibilityLevel: level }
+    const disablesValidation = declared.validateNewSchemas === false && settingsFor(state, subject).validateNewSchemas !== false
+    const settings = { ...settingsFor(state, subject), compatibilityLevel: level, ...(disablesValidation && withoutValidation) }
     state.apply({ kind: 'settings', subject, settings })
     const toStep = (stored: StoredVersion | undefined, isNew: boolean): RehearsedStep => {
       const setsLevel = level !== actualLevels.get(subject) && (isNew || lastEntries.get(subject) === declared)
       if (setsLevel) actualLevels.set(subject, level)
-      return { declared, isNew, level: setsLevel ? level : undefined, stored }
+      return { declared, isNew, level: setsLevel ? level : undefined, disablesValidation, stored }
     }
     const toConflict = (reason: string): RehearsedStep => {
       conflicting.add(subject)
@@ -132,15 +147,19 @@ function rehearse(schemas: readonly DeclaredSchema[], state: RegistryState, { ke
     }
     const missing = declared.references.find(it => conflicting.has(it.subject))
     if (missing !== undefined) return toConflict(`it refers to ${missing.subject}.`)
+    const tryRegister = () => register(state, parsed, subject, toContent(declared, versions), settings.normalize === true)
     try {
-      const { changes, result } = register(state, parsed, subject, toContent(declared, versions), settings.normalize === true)
+      const { changes, result } = tryRegister()
       for (const change of changes) state.apply(change)
       versions.set(subject, result.version)
       conflicting.delete(subject)
       return toStep(result, changes.length > 0)
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
-      if (!keepsConflicts) throw locateFailure(origin, explainRejection(error, subject, level))
+      if (!keepsConflicts) {
+        state.apply({ kind: 'settings', subject, settings: { ...settings, ...withoutValidation } })
+        throw locateFailure(origin, explainRejection(error, subject, level, succeeds(tryRegister) ? validationAdvice : undefined))
+      }
       const isIncompatible = error.code === registryCodes.incompatible
       return toConflict(
         isIncompatible
@@ -179,8 +198,10 @@ async function removeUndeclaredLevels(
     if (schemas.some(it => it.subject === subject && it.compatibility !== undefined)) continue
     const { level, others } = await fetchOwnConfig(registry, subject, signal)
     if (level === null) continue
-    // The registry can only delete a subject's whole config.
-    if (history?.hasLevel(subject, level) && Object.keys(others).length === 0) {
+    // The registry can only delete a subject's whole config. What the file declares is set again afterwards.
+    const isDeclared = (name: string) =>
+      name === 'validateNewSchemas' && schemas.some(it => it.subject === subject && it[name] === false)
+    if (history?.hasLevel(subject, level) && Object.keys(others).every(isDeclared)) {
       await setLevel(registry, { subject, level: null }, signal)
       report.changes.push(`Removed the compatibility ${level} from ${subject}.`)
     } else report.differences.push(`${subject} has the compatibility ${level}, which the file does not declare.`)
@@ -191,13 +212,13 @@ async function removeUndeclaredLevels(
 const extractDescription = ({ summary }: RegistryError): string =>
   /description:'(.*?)'(?:, \w+:'|\}$)/.exec(summary)?.[1] ?? summary
 
-const explainRejection = (error: RegistryError, subject: string, level: string) =>
+const explainRejection = (error: RegistryError, subject: string, level: string, advice: string | undefined) =>
   error.code === registryCodes.incompatible
     ? badInput(
         `the schema is incompatible with an earlier version of ${subject} (${level}): ${error.summary}`,
         'Correct it, or add “compatibility: NONE” to its entry.',
       )
-    : badInput(`${subject}: ${error.message}`)
+    : badInput(`${subject}: ${error.message}`, advice)
 
 const numberedVersion = z.object({ id: z.number(), version: z.number() })
 const fullVersion = numberedVersion.extend({
@@ -238,12 +259,16 @@ async function runSteps(steps: readonly Step[], registry: RegistryClient): Promi
   const versions = new Map<string, number>()
   const ids: (number | undefined)[] = []
   const changes: string[] = []
-  for (const { declared, level, isNew, conflict } of steps) {
+  for (const { declared, level, disablesValidation, isNew, conflict } of steps) {
     const { subject, origin } = declared
     await orFailure(`register ${subject}`, async () => {
       if (level !== undefined) {
         await setLevel(registry, { subject, level }, new AbortController().signal)
         changes.push(`Set the compatibility of ${subject} to ${level}.`)
+      }
+      if (disablesValidation) {
+        await registry.request(`/config/${encodeURIComponent(subject)}`, { method: 'PUT', body: withoutValidation })
+        changes.push(`Set validateNewSchemas of ${subject} to false.`)
       }
       if (conflict !== undefined) return void ids.push(undefined)
       const body = schemaBody(toContent(declared, versions))

@@ -36,3 +36,16 @@ export const readPackageInfo = (mainFolder: string): PackageInfo =>
   JSON.parse(readFileSync(join(mainFolder, '..', '..', 'package.json'), 'utf8')) as PackageInfo
 
 export const versionOf = (mainFolder: string): string => readPackageInfo(mainFolder).version
+
+/** Compares two versions such as `1.2.3`. A pre-release (`1.2.3-beta.1`) is older than its release. */
+export function isNewer(candidate: string, current: string): boolean {
+  const candidateNumbers = parseVersionNumbers(candidate)
+  const currentNumbers = parseVersionNumbers(current)
+  const firstDifference = candidateNumbers.findIndex((number, index) => number !== currentNumbers[index])
+  if (firstDifference === -1) return isPreRelease(current) && !isPreRelease(candidate)
+  return (candidateNumbers[firstDifference] as number) > (currentNumbers[firstDifference] ?? 0)
+}
+
+const isPreRelease = (version: string): boolean => version.includes('-')
+
+const parseVersionNumbers = (version: string): number[] => (version.split(/[-+]/)[0] as string).split('.').map(Number)

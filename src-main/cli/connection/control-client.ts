@@ -84,11 +84,24 @@ export async function sendControlMessage(
   throw notRunningFailure(folder, advice)
 }
 
-function throwIfRejected(response: ControlResponse, { folder, advice }: Endpoint): void {
+function throwIfRejected(response: ControlResponse, { folder, file, advice }: Endpoint): void {
   // A server names its own directory only if the request came from another one, to which its `running.json` was copied.
   if (response.servedDirectory !== undefined)
     throw notRunningFailure(`${folder} (its running.json is from the one in ${response.servedDirectory})`, advice)
-  if (response.error !== undefined) throw new FailureError(response.failure ?? { code: 'REFUSED', message: response.error })
+  if (response.error === undefined) return
+  const failure = response.failure ?? { code: 'REFUSED', message: response.error }
+  throw new FailureError({ ...failure, message: explainUpdate(failure.message, folder, file.version) })
+}
+
+const restartAdvice =
+  'restart it. If up --detach has started it, brokerbench up does that after an update; otherwise, stop it and start it again'
+
+/** A process loads its code on demand, so it fails once an update has replaced its files. Other messages are returned unchanged. */
+export function explainUpdate(message: string, folder: string, version = 'of another release'): string {
+  const subject = `the cluster in ${folder} is running Brokerbench ${version}`
+  if (/Cannot find module '.*[\\/]out[\\/]main[\\/]/.test(message))
+    return `${subject}, whose files have been replaced or removed: ${restartAdvice}`
+  return message.startsWith('there is no call "') ? `${message}, because ${subject}: ${restartAdvice}` : message
 }
 
 /**

@@ -54,6 +54,7 @@ export function parseUpOptions(args: readonly string[]) {
     detaches: flags.has('detach'),
     trustsData: flags.has('trust-data'),
     isFresh: flags.has('fresh'),
+    isStrict: flags.has('strict'),
   }
 }
 

@@ -9,6 +9,7 @@ import { printError, endWith, messageOf } from '../../base/process/process-end.t
 import { printStackInDevelopment } from '../../base/process/development.ts'
 import { dataDirectoryOf } from '../../app/data-directory.ts'
 import { readDirectoryIdentity } from '../../api/control/directory-identity.ts'
+import { strictFailure } from '../../app/project-advice.ts'
 import type { ReadyFields } from '../../app/project-commands.ts'
 import { resolveProject } from '../../app/project-options.ts'
 import { openApp, type RunningApp } from '../../app/running-app.ts'
@@ -29,6 +30,8 @@ export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & {
   /** A file with records to import, as `slice --out` writes it. Without a data directory, they go into a temporary cluster. */
   readonly bundle?: string
   readonly isTemporary?: boolean
+  /** Makes the start fail if the cluster differs from the project's file. */
+  readonly isStrict?: boolean
   readonly onReady?: () => void
 }
 
@@ -84,6 +87,7 @@ export async function serveWorkbench(
     server = await serverOpening
     await clusterStarting
     if (shutdown.isEnding) return
+    if (options.isStrict === true && app.differsFromFile) throw new Error(strictFailure)
     const services = { app, server: server && withLink(server, options.open), dataDirectory: options.dataDirectory }
     process.stdout.write(formatReady(services, options.readyJson))
     announceReady?.(() => listReadyFields(services))

@@ -15,7 +15,7 @@ export const serve = (mainFolder: string, args: readonly string[]): Promise<void
 
 export async function serveWithOptions(
   mainFolder: string,
-  parseOptions: () => ServeOptions & Pick<ServedWorkbenchOptions, 'onReady'>,
+  parseOptions: () => ServeOptions & Pick<ServedWorkbenchOptions, 'isStrict' | 'onReady'>,
 ): Promise<void> {
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   try {

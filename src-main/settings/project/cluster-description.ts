@@ -26,6 +26,8 @@ export interface DeclaredSchema extends Declared {
   readonly type: 'AVRO' | 'PROTOBUF' | 'JSON'
   readonly text: string
   readonly compatibility: string | undefined
+  /** False turns off the subject's checks that older registries did not make. */
+  readonly validateNewSchemas?: false
   /** Each means the nearest earlier entry with that subject. */
   readonly references: readonly { readonly name: string; readonly subject: string }[]
 }

@@ -57,6 +57,7 @@ const schema = mapping(
     file: text('A relative path inside the project.'),
     type: { ...anyCase(declaredSchemaTypes), description: 'Default: by the extension, .avsc, .proto or .json.' },
     compatibility: anyCase(declaredLevels),
+    validateNewSchemas: { type: 'boolean', description: 'false allows a schema that only older registries accept.' },
     references: list(mapping({ name: scalar, subject: scalar }, ['name', 'subject']), 'Subjects that are declared above.'),
   },
   ['subject', 'file'],

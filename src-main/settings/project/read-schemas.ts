@@ -19,7 +19,7 @@ interface SchemaEntry {
 export function readDeclaredSchemas(root: YamlFields, source: ProjectSource): DeclaredSchema[] {
   const schemas = root.list('schemas', entriesMax).map((item, index): SchemaEntry => {
     const entry = new YamlFields(item, ['schemas', index], 'A schema')
-    const subject = entry.only(['subject', 'file', 'type', 'compatibility', 'references']).text('subject')
+    const subject = entry.only(['subject', 'file', 'type', 'compatibility', 'validateNewSchemas', 'references']).text('subject')
     if (subject.trim() === '') entry.refuse('subject', 'A schema needs "subject", such as orders-value.')
     return readFileField(entry, source, file => ({ entry, subject, fileName: file.name, text: readProjectText(file) }))
   })
@@ -35,6 +35,7 @@ export function readDeclaredSchemas(root: YamlFields, source: ProjectSource): De
       type,
       text,
       compatibility: readUpperCase(entry, 'compatibility', declaredLevels),
+      ...(entry.has('validateNewSchemas') && !entry.flag('validateNewSchemas') && { validateNewSchemas: false as const }),
       references: [...references, ...imports.flatMap(name => resolveImport(name, schema, schemas) ?? [])],
     }
   })

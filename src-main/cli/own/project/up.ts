@@ -2,18 +2,22 @@ import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { DiskLock } from '../../../../broker-core/kafka/env/disk.ts'
 import { createPrivateDirectory, findUserDirectory } from '../../../app/data-directory.ts'
-import { describeUndo, differenceTitle, explainNoRoomForFresh, freshAdvice } from '../../../app/project-advice.ts'
-import type { AppliedProject, FreshProject } from '../../../app/project-commands.ts'
+import { describeUndo, differenceTitle, explainNoRoomForFresh, freshAdvice, strictFailure } from '../../../app/project-advice.ts'
+import type { AppliedProject, FreshProject, ProjectStatus } from '../../../app/project-commands.ts'
 import type { ServeOptions } from '../../../app/serve-options.ts'
 import { refused } from '../../../base/failures.ts'
+import { versionOf } from '../../../base/process/installation.ts'
 import { printError } from '../../../base/process/process-end.ts'
 import { releaseSpareIfExhausted } from '../../../local-cluster/data/disk-watch.ts'
 import { projectDataDirectory } from '../../../settings/project/find-project.ts'
 import { claimProjectData, rejectForeignProjectData } from '../../../settings/project/project-data.ts'
+import { notRunningFailure } from '../../connection/control-client.ts'
+import { CommandFailure } from '../../shell/failure.ts'
 import { parseUpOptions } from '../program-options.ts'
 import { formatReadyFields } from '../ready-line.ts'
 import { serveWithOptions } from '../serve.ts'
 import { startDetached, takeDetachedMark } from './detach.ts'
+import { stopOlderRelease } from './other-release.ts'
 import {
   callProjectProcess,
   isDirectoryInUse,
@@ -26,26 +30,57 @@ import {
 
 type UpOptions = ServeOptions & { readonly file: string; readonly dataDirectory: string }
 
+interface UpRequest {
+  readonly args: readonly string[]
+  readonly options: UpOptions
+  readonly detaches: boolean
+  readonly trustsData: boolean
+  readonly isFresh: boolean
+  readonly isStrict: boolean
+}
+
 /** The `up` command. Returns its exit status, or undefined if this process has become the cluster. */
 export async function up(mainFolder: string, args: readonly string[]): Promise<number | undefined> {
-  const { detaches, trustsData, isFresh, ...flags } = parseUpOptions(args)
+  const request = parseRequest(args)
+  const { options } = request
+  // The parent of a detached cluster has done the rest. It is holding the lock, and decides the exit status.
+  if (takeDetachedMark()) return void (await serveWithOptions(mainFolder, () => options))
+  await prepareDirectory(options, request.trustsData)
+  // The lock and the log need space too.
+  releaseSpareIfExhausted(options.dataDirectory)
+  const startLock = await waitForStartLock(options.dataDirectory)
+  const noRoom = request.isFresh ? explainNoRoomForFresh(options.dataDirectory) : undefined
+  if (noRoom !== undefined) throw refused(noRoom, undefined, 'DISK_FULL')
+  const keptArgs = await stopOlderRelease(versionOf(mainFolder), options, request.isFresh)
+  return await applyOrStart(mainFolder, keptArgs === undefined ? request : parseRequest([...keptArgs, ...args]), startLock)
+}
+
+function parseRequest(args: readonly string[]): UpRequest {
+  const { detaches, trustsData, isFresh, isStrict, ...flags } = parseUpOptions(args)
   const file = chooseProjectFile(flags.file)
   const options = { ...flags, file, dataDirectory: resolve(flags.dataDirectory ?? projectDataDirectory(file)) }
-  let startLock: DiskLock | undefined
-  // The parent of a detached cluster has done all this, and is holding the lock.
-  if (!takeDetachedMark()) {
-    await prepareDirectory(options, trustsData)
-    // The lock and the log need space too.
-    releaseSpareIfExhausted(options.dataDirectory)
-    startLock = await waitForStartLock(options.dataDirectory)
-    const noRoom = isFresh ? explainNoRoomForFresh(options.dataDirectory) : undefined
-    if (noRoom !== undefined) throw refused(noRoom, undefined, 'DISK_FULL')
-    if (await applyIfRunning(options, isFresh ? 'project.fresh' : 'project.apply')) return 0
-    if (isFresh) await emptyCluster(options)
-    if (detaches) return await startDetached(mainFolder, args, options.dataDirectory)
+  return { args, options, detaches, trustsData, isFresh, isStrict }
+}
+
+async function applyOrStart(mainFolder: string, request: UpRequest, startLock: DiskLock): Promise<number | undefined> {
+  const { args, options, isFresh, isStrict } = request
+  const { dataDirectory } = options
+  const emptyCluster = isFresh ? await prepareEmptying(options) : undefined
+  const applied = await applyIfRunning(options, isFresh ? 'project.fresh' : 'project.apply')
+  if (applied !== undefined) {
+    const differs = printApplied(applied, options)
+    if (isStrict && differs) throw new CommandFailure(strictFailure)
+    return 0
   }
-  await serveWithOptions(mainFolder, () => ({ ...options, onReady: () => startLock?.release() }))
-  return undefined
+  await emptyCluster?.()
+  if (!request.detaches)
+    return void (await serveWithOptions(mainFolder, () => ({ ...options, isStrict, onReady: () => startLock.release() })))
+  const status = await startDetached(mainFolder, args, dataDirectory)
+  if (status !== 0 || !isStrict) return status
+  const started = (await callProjectProcess(dataDirectory, { name: 'project.describe' })) as ProjectStatus | undefined
+  if (started === undefined) throw notRunningFailure(dataDirectory)
+  if (started.differsFromFile === true) throw new CommandFailure(strictFailure)
+  return 0
 }
 
 async function prepareDirectory({ file, dataDirectory }: UpOptions, trustsData: boolean): Promise<void> {
@@ -71,8 +106,8 @@ async function waitForStartLock(dataDirectory: string): Promise<DiskLock> {
   }
 }
 
-/** Returns false if the directory is free. Waits for a process that is still starting or stopping. */
-async function applyIfRunning(options: UpOptions, name: 'project.apply' | 'project.fresh'): Promise<boolean> {
+/** Returns undefined if the directory is free. Waits for a process that is still starting or stopping. */
+async function applyIfRunning(options: UpOptions, name: 'project.apply' | 'project.fresh'): Promise<AppliedProject | undefined> {
   const { dataDirectory } = options
   let deadlineMs = performance.now() + silenceMaxMs
   let isStopping = false
@@ -87,25 +122,35 @@ async function applyIfRunning(options: UpOptions, name: 'project.apply' | 'proje
       await callProjectProcess(dataDirectory, { name: 'project.stop' })
       isStopping = true
       deadlineMs = performance.now() + silenceMaxMs
-    } else if (applied !== undefined) {
-      printApplied(applied, options)
-      return true
-    }
+    } else if (applied !== undefined) return applied
     await sleep(pollIntervalMs)
   }
-  return false
+  return undefined
 }
 
-async function emptyCluster(options: UpOptions): Promise<void> {
-  const { resolveProject } = await import('../../../app/project-options.ts')
-  const { emptyStoppedCluster } = await import('../../../local-cluster/snapshots/stopped-snapshots.ts')
-  // A mistake in a schema or a seed is reported while the cluster is still whole.
-  const { declaredBrokers = 1 } = await resolveProject(options)
-  const snapshot = await emptyStoppedCluster(options.dataDirectory, declaredBrokers, printError)
-  if (snapshot !== undefined) printError(describeUndo(snapshot))
+/**
+ * Returns a function that resets the stopped cluster. Call this before a running cluster is asked to reset itself: if that one is killed
+ * halfway, it is reset a second time, and the user's data is in the first of the two snapshots.
+ */
+async function prepareEmptying(options: UpOptions): Promise<() => Promise<void>> {
+  const { savedSnapshots } = await import('../../../local-cluster/snapshots/saved-snapshots.ts')
+  const earlierFolders = new Set(savedSnapshots(options.dataDirectory).map(it => it.folder))
+  return async () => {
+    const { resolveProject } = await import('../../../app/project-options.ts')
+    const { emptyStoppedCluster } = await import('../../../local-cluster/snapshots/stopped-snapshots.ts')
+    // A mistake in a schema or a seed is reported while the cluster is still whole.
+    const { declaredBrokers = 1 } = await resolveProject(options)
+    const snapshot = await emptyStoppedCluster(options.dataDirectory, declaredBrokers, printError)
+    if (snapshot === undefined) return
+    const first = savedSnapshots(options.dataDirectory).findLast(
+      ({ folder, view }) => !earlierFolders.has(folder) && view.name.startsWith('Before reset'),
+    )
+    printError(describeUndo(first?.view.name ?? snapshot))
+  }
 }
 
-function printApplied(applied: AppliedProject, options: UpOptions): void {
+/** Returns whether the cluster still differs from the file or the flags. */
+function printApplied(applied: AppliedProject, options: UpOptions): boolean {
   const { changes, notes, skipped, needsRestart, snapshot, fields, pid } = applied
   const differences = (applied.differences as readonly string[] | undefined) ?? [
     'unknown, because an earlier release is running the cluster.',
@@ -124,4 +169,5 @@ function printApplied(applied: AppliedProject, options: UpOptions): void {
   else printError(lines.length === 0 ? 'The cluster is already running, and is up to date.' : 'The cluster is already running.')
   for (const line of lines) printError(line)
   process.stdout.write(formatReadyFields(fields, { dataDirectory: options.dataDirectory, pid }, options.readyJson))
+  return skipped.length + differences.length + needsRestart.length > 0
 }
