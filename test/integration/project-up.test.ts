@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -8,10 +7,9 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { spareFileName } from '../../src-main/local-cluster/data/disk-watch.ts'
-import { defaultDataDirectory } from '../../src-main/settings/directories.ts'
-import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
-import { createSmallDisk, type SmallDisk } from '../helpers/fakes/small-disk.ts'
+import { createSmallDisk } from '../helpers/fakes/small-disk.ts'
 import { connectWorkbench } from '../helpers/app/workbench-call.ts'
+import { newUser } from './project-user.ts'
 
 type Ready = Record<'bootstrap' | 'registry' | 'workbench' | 'dataDirectory', string>
 
@@ -20,47 +18,6 @@ topics: [orders, payments]
 seeds:
   - {topic: orders, records: [{value: first}]}
 ${more}`
-
-function newUser(disk?: SmallDisk) {
-  const home = disk?.folder ?? newDataFolder()
-  const env = {
-    ...process.env,
-    ...(disk && { NODE_OPTIONS: disk.nodeArgs.join(' ') }),
-    HOME: home,
-    XDG_DATA_HOME: home,
-    LOCALAPPDATA: home,
-  }
-  const projects = new Set<string>()
-  /** Resolves when the command's pipes have closed, so it hangs if a detached cluster keeps them. */
-  async function run(folder: string, program: string, ...args: string[]) {
-    const child = spawn(process.execPath, [join(projectFolder, 'out', 'main', `${program}.js`), ...args], {
-      env,
-      cwd: join(home, folder),
-    })
-    const output = { stdout: '', stderr: '' }
-    for (const name of ['stdout', 'stderr'] as const) child[name].on('data', part => (output[name] += String(part)))
-    const [status] = (await once(child, 'close')) as [number]
-    return { status, ...output }
-  }
-  onTestFinished(async () => {
-    for (const folder of projects) if (existsSync(join(home, folder))) await run(folder, 'down')
-    if (disk === undefined) removeDataFolder(home)
-  })
-  return {
-    home,
-    userDirectory: defaultDataDirectory({ platform: process.platform, home, environment: env }),
-    run,
-    write(folder: string, text: string) {
-      mkdirSync(join(home, folder, 'src'), { recursive: true })
-      writeFileSync(join(home, folder, 'brokerbench.yaml'), text)
-    },
-    up(folder: string, ports = ['--port', '0']) {
-      projects.add(folder)
-      return run(folder, 'up', '-d', '--ready-json', '--registry-port', '0', '--ui-port', '0', ...ports)
-    },
-    browse: (folder: string, topic: string) => run(folder, 'kafka-commands', 'browse', topic, '--values'),
-  }
-}
 
 it('starts a project once, applies additions, and keeps its data through a move', { timeout: 180_000 }, async () => {
   const { home, userDirectory, run, write, up, browse } = newUser()

@@ -198,9 +198,15 @@ async function removeUndeclaredLevels(
     if (schemas.some(it => it.subject === subject && it.compatibility !== undefined)) continue
     const { level, others } = await fetchOwnConfig(registry, subject, signal)
     if (level === null) continue
+    const declaresNoValidation = schemas.some(it => it.subject === subject && it.validateNewSchemas === false)
+    // A subject with any setting of its own also reports the default level.
+    if (level === defaultLevel && others['validateNewSchemas'] === false) {
+      if (!declaresNoValidation)
+        report.differences.push(`${subject} has validateNewSchemas: false, which the file does not declare.`)
+      continue
+    }
     // The registry can only delete a subject's whole config. What the file declares is set again afterwards.
-    const isDeclared = (name: string) =>
-      name === 'validateNewSchemas' && schemas.some(it => it.subject === subject && it[name] === false)
+    const isDeclared = (name: string) => name === 'validateNewSchemas' && declaresNoValidation
     if (history?.hasLevel(subject, level) && Object.keys(others).every(isDeclared)) {
       await setLevel(registry, { subject, level: null }, signal)
       report.changes.push(`Removed the compatibility ${level} from ${subject}.`)

@@ -99,9 +99,9 @@ const restartAdvice =
 /** A process loads its code on demand, so it fails once an update has replaced its files. Other messages are returned unchanged. */
 export function explainUpdate(message: string, folder: string, version = 'of another release'): string {
   const subject = `the cluster in ${folder} is running Brokerbench ${version}`
-  if (/Cannot find module '.*[\\/]out[\\/]main[\\/]/.test(message))
+  if (/Cannot find module '(?:(?!' ).)*[\\/]out[\\/]main[\\/]/.test(message))
     return `${subject}, whose files have been replaced or removed: ${restartAdvice}`
-  return message.startsWith('there is no call "') ? `${message}, because ${subject}: ${restartAdvice}` : message
+  return /^there is no (?:call|stream) "/.test(message) ? `${message}, because ${subject}: ${restartAdvice}` : message
 }
 
 /**

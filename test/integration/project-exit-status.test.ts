@@ -1,0 +1,52 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { newUser } from './project-user.ts'
+
+const strict = ['--port', '0', '--strict']
+const failed = { status: 1, stderr: expect.stringContaining('up --strict has failed') }
+
+it('allows an older schema on request, and fails with --strict if a schema is not applied', { timeout: 240_000 }, async () => {
+  const { home, run, write, up, browse } = newUser()
+  const declare = (type: string, keys: string) => {
+    write(
+      'shop',
+      `format: 5\ntopics: [orders]\nschemas: [{subject: orders-value, file: order.avsc${keys}}]\nseeds: [{topic: orders, generate: 1}]`,
+    )
+    const schema = { type: 'record', name: 'Order', namespace: 'com.my-shop', fields: [{ name: 'id', type }] }
+    writeFileSync(join(home, 'shop', 'order.avsc'), JSON.stringify(schema))
+  }
+  declare('unknown', '')
+  expect(await up('shop')).toMatchObject({ status: 1, stderr: expect.not.stringContaining('validateNewSchemas') })
+  declare('string', '')
+  expect(await up('shop')).toMatchObject({ status: 1, stderr: expect.stringContaining('validateNewSchemas: false') })
+  declare('string', ', validateNewSchemas: false, compatibility: FULL')
+  const started = await up('shop', strict)
+  expect(started.status, started.stderr).toBe(0)
+  expect((await browse('shop', 'orders')).stdout).toContain('"id"')
+  declare('string', ', validateNewSchemas: false')
+  expect(await up('shop', strict)).toMatchObject({ status: 0, stderr: expect.stringContaining('Removed the compatibility') })
+  expect(await up('shop', strict)).toMatchObject({ status: 0, stderr: expect.stringContaining('up to date') })
+  expect(await up('shop', [...strict, '--override', 'num.partitions=2'])).toMatchObject(failed)
+
+  declare('int', ', validateNewSchemas: false')
+  expect(await up('shop')).toMatchObject({ status: 0, stderr: expect.stringContaining('Not applied') })
+  expect(await up('shop', strict)).toMatchObject(failed)
+  await run('shop', 'down')
+  expect(await up('shop', strict)).toMatchObject(failed)
+  expect((await run('shop', 'down')).stdout).toContain('Stopped')
+  expect(await run('shop', 'up', '--no-ui', '--registry-port', '0', ...strict)).toMatchObject({ ...failed, stdout: '' })
+})
+
+it('names the snapshot with the data if the cluster is killed during up --fresh', { timeout: 240_000 }, async () => {
+  const { home, write, up } = newUser()
+  write('shop', 'format: 5\ntopics: [orders]')
+  const { pid } = JSON.parse((await up('shop')).stdout) as { pid: number }
+  const readClusterId = () =>
+    /"clusterId":\s*"[^"]+"/.exec(readFileSync(join(home, 'shop', '.brokerbench', 'cluster.json'), 'utf8'))?.[0]
+  const clusterId = readClusterId()
+  const fresh = up('shop', ['--port', '0', '--fresh'])
+  await expect.poll(readClusterId, { interval: 5, timeout: 120_000 }).not.toBe(clusterId)
+  process.kill(pid, 'SIGKILL')
+  expect(await fresh).toMatchObject({ status: 0, stderr: expect.stringContaining('restore "Before reset 1"') })
+})
