@@ -99,7 +99,7 @@ function readCommandLine(pid: number): string[] {
           'powershell.exe',
           '-NoProfile',
           '-Command',
-          `(Get-CimInstance Win32_Process -Filter 'ProcessId=${Number(pid)}').CommandLine`,
+          `(Get-CimInstance Win32_Process -Filter 'ProcessId=${pid}').CommandLine`,
         )
       : run('ps', '-ww', '-o', 'args=', '-p', String(pid))
   return [...text.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word)
