@@ -3,6 +3,7 @@ import { sourceFiles } from '../helpers/project/source-files.ts'
 
 /** The only files that may interpret the text of an error, each with the third party that offers nothing else. */
 const boundaries: Readonly<Record<string, string>> = {
+  'src-main/cli/connection/control-client.ts': 'processes of earlier releases report a missing module or call only as text',
   'broker-core/kafka/env/node/certificates/': 'OpenSSL and the key store parsers',
   'broker-core/kafka/wire/sasl-client.ts': 'a remote broker',
   'src-main/cli/kafka/configs/configs-resources.ts': 'a remote broker',
