@@ -1,6 +1,6 @@
 // The search box for records. It takes a query such as `status:PAID`, suggests fields and values while the user types, and shows syntax
 // errors in a dropdown. It only edits the query. Running it is up to the caller.
-import { type MouseEvent, type ReactNode, type RefObject, useId, useMemo, useRef, useState } from 'react'
+import { memo, type MouseEvent, type ReactNode, type RefObject, useId, useMemo, useRef, useState } from 'react'
 import { flushSync } from 'react-dom'
 import { CaseSensitive, CircleHelp, Search, X } from 'lucide-react'
 import { Popover } from 'radix-ui'
@@ -23,6 +23,9 @@ export interface QueryBoxProps {
   readonly placeholder: string
   readonly value: QueryDraft
   readonly onChange: (value: QueryDraft) => void
+  /** Called instead of `onChange` when the user edits the text, as opposed to accepting a suggestion or pressing a button. */
+  readonly onType?: (value: QueryDraft) => void
+  readonly onBlur?: () => void
   /** Called for Enter, unless the query is invalid. Without it, Enter submits the surrounding form. */
   readonly onSubmit?: () => void
   /** Adds a button that clears the search. Escape calls it too. */
@@ -39,8 +42,10 @@ export interface QueryBoxProps {
   readonly children?: ReactNode
 }
 
+const noRows: readonly RecordRow[] = []
+
 export function QueryBox(props: QueryBoxProps) {
-  const { value, onChange, rows = [] } = props
+  const { value, onChange, onType = onChange, rows = noRows } = props
   const id = useId()
   const ownRef = useRef<HTMLTextAreaElement>(null)
   const input = props.inputRef ?? ownRef
@@ -80,7 +85,7 @@ export function QueryBox(props: QueryBoxProps) {
               value={value.text}
               parsed={parsed}
               onChange={(text, caret) => {
-                onChange({ ...value, text })
+                onType({ ...value, text })
                 suggestions.open(text, caret)
               }}
               onKeyDown={event =>
@@ -91,6 +96,7 @@ export function QueryBox(props: QueryBoxProps) {
               onBlur={() => {
                 setFocus('blurred')
                 suggestions.close()
+                props.onBlur?.()
               }}
             />
           </div>
@@ -191,25 +197,27 @@ function BoxTools({
   )
 }
 
-const SyntaxHelp = () => (
-  <Popover.Root>
-    <Popover.Trigger asChild>
-      <IconButton label={texts.help}>
-        <CircleHelp aria-hidden />
-      </IconButton>
-    </Popover.Trigger>
-    <Popover.Portal>
-      <Popover.Content className={classes(controls.popup, styles.help)} align="end" sideOffset={7} aria-label={texts.help}>
-        <dl>
-          {texts.examples.map(([query, meaning]) => (
-            <div key={query}>
-              <dt>{query}</dt>
-              <dd>{meaning}</dd>
-            </div>
-          ))}
-        </dl>
-        <p className="muted">{texts.keys}</p>
-      </Popover.Content>
-    </Popover.Portal>
-  </Popover.Root>
-)
+const SyntaxHelp = memo(function SyntaxHelp() {
+  return (
+    <Popover.Root>
+      <Popover.Trigger asChild>
+        <IconButton label={texts.help}>
+          <CircleHelp aria-hidden />
+        </IconButton>
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content className={classes(controls.popup, styles.help)} align="end" sideOffset={7} aria-label={texts.help}>
+          <dl>
+            {texts.examples.map(([query, meaning]) => (
+              <div key={query}>
+                <dt>{query}</dt>
+                <dd>{meaning}</dd>
+              </div>
+            ))}
+          </dl>
+          <p className="muted">{texts.keys}</p>
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  )
+})

@@ -1,9 +1,9 @@
 // The autocomplete list of the query box. It suggests fields and values from the loaded records, and from the topic's schemas.
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { completeQuery, type Suggestion } from './complete-query.ts'
-import { collectFields, type SchemaExamples } from './known-fields.ts'
+import { collectFields, type KnownFields, type SchemaExamples } from './known-fields.ts'
 
 /** The topic whose schemas are used for suggestions. */
 export interface SchemaSource {
@@ -26,21 +26,27 @@ export interface Suggestions {
 
 const closedList = { options: [], activeIndex: -1 }
 
-/**
- * Fields are collected from `rows` when `open` is called, and not on each render, because the live view changes the rows on every frame.
- */
 export function useSuggestions(rows: readonly RecordRow[], source: SchemaSource | undefined): Suggestions {
   const [list, setList] = useState<Pick<Suggestions, 'options' | 'activeIndex'>>(closedList)
-  const schemaExamples = useSchemaExamples(source)
+  const getFields = useKnownFields(rows, useSchemaExamples(source))
   const { options, activeIndex } = list
   return {
     options,
     activeIndex,
-    open: (text, caret, listsAll) =>
-      setList({ ...closedList, options: completeQuery(text, caret, collectFields(rows, schemaExamples), listsAll) }),
+    open: (text, caret, listsAll) => setList({ ...closedList, options: completeQuery(text, caret, getFields(), listsAll) }),
     close: () => setList(closedList),
     move: step => setList({ options, activeIndex: Math.max(-1, Math.min(options.length - 1, activeIndex + step)) }),
   }
+}
+
+/** Collects the fields when they are first needed, and not during a render, because Live changes the rows on every frame. */
+function useKnownFields(rows: readonly RecordRow[], { key, value }: SchemaExamples): () => KnownFields {
+  return useMemo(() => collectOnce(rows, { key, value }), [rows, key, value])
+}
+
+function collectOnce(rows: readonly RecordRow[], examples: SchemaExamples): () => KnownFields {
+  let fields: KnownFields | undefined
+  return () => (fields ??= collectFields(rows, examples))
 }
 
 /** Returns an example key and value, generated from the topic's schemas in the registry. */

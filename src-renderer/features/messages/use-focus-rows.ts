@@ -4,14 +4,16 @@ import { useIsFocusedTab } from '../../bridge/active.ts'
 import type { Messages } from './use-messages.ts'
 
 /** Arrow Down in the search box moves the focus to the rows. If they are still loading, it does so later, unless the user has moved on. */
-export function useFocusRows({ rows, matching, scan, isPaging, pager, searching }: Messages) {
+export function useFocusRows({ rows, matching, scan, isPaging, pager }: Messages) {
   const viewRef = useRef<HTMLDivElement>(null)
-  const pending = useRef<{ readonly text: string; readonly input: Element | null } | null>(null)
-  const { text } = searching.search.draft
+  const pending = useRef<{ readonly text: string | undefined; readonly input: Element | null } | null>(null)
+  // The box is ahead of the list's state while the user is typing.
+  const readText = () => viewRef.current?.querySelector('textarea')?.value
   const isLoading = scan?.isRunning === true || matching.state === 'scanning' || (isPaging && pager.isLoading)
   const mustWait = matching.state === 'outdated' || (rows.length === 0 && isLoading)
   const focusIfReady = () => {
-    const isWanted = pending.current?.text === text && pending.current.input === document.activeElement
+    const isWanted =
+      pending.current !== null && pending.current.text === readText() && pending.current.input === document.activeElement
     if (isWanted && mustWait) return
     pending.current = null
     if (!isWanted || rows.length === 0) return
@@ -22,7 +24,7 @@ export function useFocusRows({ rows, matching, scan, isPaging, pager, searching 
   }
   useEffect(focusIfReady)
   const focusRows = () => {
-    pending.current = { text, input: document.activeElement }
+    pending.current = { text: readText(), input: document.activeElement }
     focusIfReady()
   }
   return [viewRef, focusRows] as const
@@ -49,6 +51,7 @@ export function useArrivalFocus(
   useEffect(() => {
     if (isOver.current || input === null || searching.scan?.isRunning !== false) return
     isOver.current = true
-    if (searching.search === linkedSearch && selected === null && document.activeElement === input) focusRows()
+    const isUnedited = searching.search === linkedSearch && input.value === linkedSearch.draft.text
+    if (isUnedited && selected === null && document.activeElement === input) focusRows()
   })
 }

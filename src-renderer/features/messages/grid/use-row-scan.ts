@@ -12,7 +12,9 @@ import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 import { inTopic, toPartitionId } from '../../../../src-main/contract/topic-set.ts'
 import { streamScan } from '../scan/scan-runs.ts'
 
-const debounceMs = 300
+/** A new filter comes after a pause in typing, so its scan waits only briefly. Later scans wait longer, to cover more new rows at once. */
+const firstScanDelayMs = 100
+const nextScanDelayMs = 300
 /** Rows that span more offsets than this, such as the matches of a search, are not scanned, because it would take too long. */
 const offsetsMax = 50_000
 
@@ -45,13 +47,14 @@ export function useRowScan(context: ListContext, filter: ScanFilter | null, rows
     if (filter === null || !isScanning) return undefined
     const abort = new AbortController()
     const previous = result ?? createEmptyResult(context, filter)
+    const delayMs = result === undefined ? firstScanDelayMs : nextScanDelayMs
     const timer = setTimeout(() => {
       void scanNewRows(previous, latestRows.current, abort.signal)
         .catch(() => markAsFailed(previous))
         .then(scanResult => {
           if (!abort.signal.aborted) setLastResult(scanResult)
         })
-    }, debounceMs)
+    }, delayMs)
     return () => {
       clearTimeout(timer)
       abort.abort()

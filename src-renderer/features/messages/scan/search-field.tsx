@@ -1,4 +1,5 @@
-import { useEffect, useRef, useState } from 'react'
+import { memo, type RefObject, useEffect, useRef, useState } from 'react'
+import { flushSync } from 'react-dom'
 import { ChevronDown, CornerDownLeft } from 'lucide-react'
 import { QueryBox } from '../../../common/query-box/query-box.tsx'
 import { Button, IconButton } from '../../../widgets/controls/button.tsx'
@@ -12,8 +13,11 @@ import { cancelScan } from './scan-runs.ts'
 import { countMatches, computePlannedProgress, hasSkippedTopics, type ScanState, totals } from './scan-state.ts'
 import { listRecentSearches, shortenLabel, toTopicKey } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
-import { canSearch, applyEdit, mustWaitForEnter } from './search.ts'
+import { canSearch, mustWaitForEnter } from './search.ts'
 import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
+import { useTypedDraft } from './use-typed-draft.ts'
+import { useLatestValue } from '../../../bridge/use-latest-value.ts'
+import type { QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { texts } from './texts.ts'
 import styles from './scan.module.css'
 import { useIsFocusedTab } from '../../../bridge/active.ts'
@@ -34,8 +38,14 @@ interface SearchFieldProps {
  */
 export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   const { context, searching, loadedRows } = messages
-  const { search, setSearch, submit } = searching
-  const { draft } = search
+  const { search, submit } = searching
+  const { draft, type, apply, flush } = useTypedDraft(searching)
+  const latest = useLatestValue({ onArrowDown, submit })
+  const moveToRows = () => {
+    // The rows must be those of the typed text.
+    flushSync(flush)
+    latest.current.onArrowDown()
+  }
   const isSet = 'topics' in context
   const input = useRef<HTMLTextAreaElement>(null)
   useCommands({ find: () => input.current?.select() })
@@ -44,37 +54,51 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
   useEffect(() => {
     if (opensWithUnsubmittedQuery) input.current?.focus()
   }, [opensWithUnsubmittedQuery])
-  const matchLimitEntry = useMatchLimitEntry()
-  const [history] = useSearchHistory()
-  const recentSearches = listRecentSearches(history, toTopicKey(context.connection, toListName(context))).map(recentSearch => ({
-    label: shortenLabel(recentSearch.text),
-    run: () => submit(recentSearch),
-  }))
-  const recentEntries =
-    recentSearches.length === 0 ? [] : [{ kind: 'group', label: labels.recent, entries: recentSearches } as const]
   return (
     <QueryBox
       label={isSet ? 'Search these topics' : labels.name}
       placeholder={isSet ? 'Search for an ID, words or field:value' : labels.placeholder}
       value={draft}
-      onChange={next => setSearch(applyEdit(search, next))}
+      onChange={apply}
+      onType={type}
+      onBlur={flush}
       onSubmit={() => submit(draft)}
-      onClear={() => setSearch(applyEdit(search, { ...draft, text: '' }))}
-      onArrowDown={onArrowDown}
+      onClear={() => apply({ ...draft, text: '' })}
+      onArrowDown={moveToRows}
       rows={loadedRows}
       source={isSet ? undefined : context}
       inputRef={input}
     >
-      <MatchCount {...messages} />
-      <SearchOrStopButton {...searching} />
-      <Menu entries={[matchLimitEntry, ...recentEntries]} align="end">
-        <IconButton label={labels.options}>
-          <ChevronDown aria-hidden />
-        </IconButton>
-      </Menu>
+      {isSameDraft(draft, search.draft) && <MatchCount {...messages} />}
+      <SearchOrStopButton {...searching} draft={draft} />
+      <SearchOptions topicKey={toTopicKey(context.connection, toListName(context))} actions={latest} />
     </QueryBox>
   )
 }
+
+interface SearchOptionsProps {
+  readonly topicKey: string
+  /** A stable ref, so that typing does not render the menu. */
+  readonly actions: RefObject<Pick<Searching, 'submit'>>
+}
+
+const SearchOptions = memo(function SearchOptions({ topicKey, actions }: SearchOptionsProps) {
+  const matchLimitEntry = useMatchLimitEntry()
+  const [history] = useSearchHistory()
+  const recentSearches = listRecentSearches(history, topicKey).map(recentSearch => ({
+    label: shortenLabel(recentSearch.text),
+    run: () => actions.current.submit(recentSearch),
+  }))
+  const recentEntries =
+    recentSearches.length === 0 ? [] : [{ kind: 'group', label: labels.recent, entries: recentSearches } as const]
+  return (
+    <Menu entries={[matchLimitEntry, ...recentEntries]} align="end">
+      <IconButton label={labels.options}>
+        <ChevronDown aria-hidden />
+      </IconButton>
+    </Menu>
+  )
+})
 
 /** Returns the menu group in which the user chooses after how many matches a scan stops. */
 function useMatchLimitEntry(): MenuEntry {
@@ -88,7 +112,7 @@ function useMatchLimitEntry(): MenuEntry {
   return { kind: 'group', label: labels.stopAfter, entries }
 }
 
-function SearchOrStopButton({ scan, search: { draft, submitted }, submit }: Searching) {
+function SearchOrStopButton({ scan, search: { submitted }, submit, draft }: Searching & { readonly draft: QueryDraft }) {
   if (scan?.isRunning === true)
     return (
       <Button key="stop" className={styles.action} onClick={() => cancelScan(scan.handle)}>
