@@ -1,8 +1,10 @@
+import { useSyncExternalStore } from 'react'
 import { create } from 'zustand'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { closeToast, useToasts } from '../../widgets/dialogs/toasts.ts'
 import { overallState } from './overall-state.ts'
 import { useConnection } from './connections.ts'
+import { useIsActiveTab } from '../../bridge/active.ts'
 import { reloadConnection } from '../../bridge/bridge.ts'
 
 /** The state of the local cluster, or undefined until it is known. The app's root component keeps this up to date. */
@@ -41,10 +43,13 @@ export const useReplacementCount = (connection: string): number =>
 
 onLocalReplaced(() => reloadConnection('local'))
 
-/** Returns the local cluster if this is its connection, and otherwise undefined. */
+const ignoreChanges = () => () => undefined
+
+/** Returns the local cluster if this is its connection, and otherwise undefined. Its changing metrics don't render a hidden tab. */
 export function useLocalOf(connection: string | null): LocalClusterView | undefined {
   const isLocal = useConnection(connection ?? '')?.kind === 'local'
-  const local = useLocalCluster(state => state.local)
+  const subscribe = useIsActiveTab() && isLocal ? useLocalCluster.subscribe : ignoreChanges
+  const local = useSyncExternalStore(subscribe, () => useLocalCluster.getState().local)
   return isLocal ? local : undefined
 }
 

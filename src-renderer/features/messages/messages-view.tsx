@@ -17,6 +17,7 @@ import { rowKey } from './reading/row-window.ts'
 import type { ListProps, ListState } from './reading/list-state.ts'
 import { SearchField } from './scan/search-field.tsx'
 import { hasCode } from './scan/search.ts'
+import { type FollowDraft, useFollowingList } from './scan/use-typed-draft.ts'
 import { StatsPanel } from './stats/stats-panel.tsx'
 import { texts as statsTexts } from './stats/texts.ts'
 import { useStats, statsTargetField } from './stats/use-stats.ts'
@@ -56,7 +57,8 @@ function Visit(props: MessagesViewProps) {
   )
 }
 
-function OpenedMessages({ list: listState, changeList, ...props }: MessagesViewProps & ListProps) {
+function OpenedMessages({ list: storedList, changeList, ...props }: MessagesViewProps & ListProps) {
+  const [listState, followDraft] = useFollowingList({ list: storedList, changeList })
   const messages = useMessages(props, { list: listState, changeList })
   const { scan, pager, isPaging } = messages
   // `reading.choice` is what the user has chosen to read, such as the last hour. `readContext` has the resulting read settings.
@@ -102,7 +104,14 @@ function OpenedMessages({ list: listState, changeList, ...props }: MessagesViewP
   })
   return (
     <div ref={viewRef} className={styles.view}>
-      <Toolbar page={props} messages={messages} columns={columns} stats={stats} onArrowDown={focusRows} />
+      <Toolbar
+        page={props}
+        messages={messages}
+        columns={columns}
+        stats={stats}
+        followDraft={followDraft}
+        onArrowDown={focusRows}
+      />
       <FieldActionsContext value={fieldActions}>{listWithSidePanel}</FieldActionsContext>
     </div>
   )
@@ -157,10 +166,11 @@ interface ToolbarProps {
   readonly messages: Messages
   readonly columns: ColumnsInView | null
   readonly stats: ReturnType<typeof useStatsPanel>
+  readonly followDraft: FollowDraft
   readonly onArrowDown: () => void
 }
 
-function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle }, onArrowDown }: ToolbarProps) {
+function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle }, followDraft, onArrowDown }: ToolbarProps) {
   const { reading, formats } = messages
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
@@ -171,7 +181,7 @@ function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle 
         sorting={reading.sorting}
         onSort={reading.setSorting}
       />
-      <SearchField messages={messages} onArrowDown={onArrowDown} />
+      <SearchField messages={messages} followDraft={followDraft} onArrowDown={onArrowDown} />
       <ViewMenu reading={reading} formats={formats} columns={columns} />
       <ViewsMenu page={page} messages={messages} columns={columns} />
       <IconButton ref={buttonRef} label={statsTexts.name} tone="plain" isPressed={isShown} onClick={toggle}>

@@ -2,7 +2,7 @@
 // The check is also repeated on a timer. At the end of the topic, that polls for new records.
 import { useEffect, type RefObject } from 'react'
 import type { Line } from './list-lines.ts'
-import { isNearEnd, isNearStart } from './scroll-position.ts'
+import { isNearEnd, isNearStart, type ScrollMetrics } from './scroll-position.ts'
 import { measureFrameTopPx } from './frame-scrolling.ts'
 
 const checkIntervalMs = 2_000
@@ -12,6 +12,9 @@ interface PagedList {
   readonly rowHeightPx: number
   /** Whether the last row is drawn at the top. */
   readonly isReversed: boolean
+  /** The position for which the rows were rendered. */
+  readonly metrics: ScrollMetrics
+  readonly isOnScreen: boolean
   /** These two request more rows. They are called repeatedly while their edge is near. */
   readonly onNearStart: () => void
   readonly onNearEnd: () => void
@@ -22,11 +25,13 @@ interface PagedList {
 /** Checks the edges on a timer, and whenever the rows change, since one page may not be enough. `list` has the latest render's values. */
 export function useEdgeLoading(frame: RefObject<HTMLElement | null>, rows: readonly Line[], list: RefObject<PagedList>): void {
   useEffect(() => {
-    if (isOnScreen(frame.current)) loadRowsAtEdges(frame.current, list.current)
+    // Measuring the frame right after its rows have changed would force a layout.
+    if (list.current.isOnScreen && document.visibilityState === 'visible')
+      requestRows(findNearEdges(list.current.metrics), list.current)
     const timer = setInterval(() => {
       const element = frame.current
       if (!isOnScreen(element)) return
-      const edges = findNearEdges(element, list.current)
+      const edges = findNearEdges(measureList(element, list.current))
       requestRows(edges, list.current)
       if (!edges.isEndNear) list.current.onFarFromEnd()
     }, checkIntervalMs)
@@ -36,7 +41,7 @@ export function useEdgeLoading(frame: RefObject<HTMLElement | null>, rows: reado
 
 /** Requests more rows at each edge that is near. */
 export function loadRowsAtEdges(frame: HTMLElement, list: PagedList): void {
-  if (!isInHiddenTab(frame)) requestRows(findNearEdges(frame, list), list)
+  if (!isInHiddenTab(frame)) requestRows(findNearEdges(measureList(frame, list)), list)
 }
 
 const isInHiddenTab = (frame: HTMLElement): boolean => !frame.checkVisibility()
@@ -49,15 +54,16 @@ interface NearEdges {
   readonly isEndNear: boolean
 }
 
-function findNearEdges(frame: HTMLElement, { rows, rowHeightPx, isReversed }: PagedList): NearEdges {
+const measureList = (frame: HTMLElement, { rows, rowHeightPx, isReversed }: PagedList): ScrollMetrics => ({
+  topPx: measureFrameTopPx(frame, isReversed),
+  heightPx: frame.clientHeight,
+  rowHeightPx,
+  rowCount: rows.length,
+})
+
+function findNearEdges(metrics: ScrollMetrics): NearEdges {
   // An empty list counts as being near its end, so that the first record of an empty topic is requested.
-  if (rows.length === 0) return { isStartNear: false, isEndNear: true }
-  const metrics = {
-    topPx: measureFrameTopPx(frame, isReversed),
-    heightPx: frame.clientHeight,
-    rowHeightPx,
-    rowCount: rows.length,
-  }
+  if (metrics.rowCount === 0) return { isStartNear: false, isEndNear: true }
   return { isStartNear: isNearStart(metrics), isEndNear: isNearEnd(metrics) }
 }
 

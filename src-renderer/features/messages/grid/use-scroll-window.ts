@@ -9,7 +9,7 @@ import {
   scrollFrameToLastRow,
   scrollFrameToRow,
 } from './frame-scrolling.ts'
-import { expectedTop, isAtBottom, rowsInView } from './scroll-position.ts'
+import { expectedTop, isAtBottom, openingTop, rowsInView } from './scroll-position.ts'
 import type { MeasuredFrame } from './scroll-position.ts'
 import { loadRowsAtEdges, useEdgeLoading } from './use-edge-loading.ts'
 import { useIsActiveTab } from '../../../bridge/active.ts'
@@ -74,13 +74,18 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
   const [measured, setMeasured] = useState<MeasuredFrame>({ topPx: 0, heightPx: initialHeightPx, firstIndex: null })
   // New rows change the scroll position, but only after they have been rendered. `expectedTop` predicts it, to save a second render.
   const metrics = { topPx: expectedTop(measured, { ...input, rowCount }), heightPx: measured.heightPx, rowHeightPx, rowCount }
-  const latest = useLatestValue({ ...input, metrics })
+  // At the end, the prediction is certain. Storing it now saves the render that measuring it would cause.
+  const predicted = { ...measured, topPx: metrics.topPx, firstIndex }
+  if (staysAtEnd && measured.firstIndex !== null && !isSameFrame(measured, predicted)) setMeasured(predicted)
+  const isOnScreen = useIsActiveTab()
+  const latest = useLatestValue({ ...input, metrics, isOnScreen })
   // What the list was like when its rows last changed, to tell how many rows the next change has prepended or appended.
   const lastLayout = useRef<FrameRowsLayout>({ firstIndex, isPositioned: false, scrollHeightPx: 0 })
   // The last measured scroll position. Unlike `measured`, it is updated at once, without waiting for a render.
   const lastTopPx = useRef(0)
   const lastHeightPx = useRef<number | null>(null)
-  const isOnScreen = useIsActiveTab()
+  // Whether the frame is known to be scrolled to the top, where a reversed list stays by itself as rows arrive.
+  const isAtTop = useRef(false)
 
   /** Adjusts the scroll position if the frame was resized, and then stores the frame's position and size. */
   const syncWithFrame = useCallback(() => {
@@ -92,6 +97,7 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     if (lastLayout.current.isPositioned && isResized) scrollFrameAfterResize(element, latest.current)
     const next = measureFrame(element, lastLayout.current, latest.current.isReversed)
     lastTopPx.current = next.topPx
+    isAtTop.current = element.scrollTop === 0
     reportTopRow(latest.current, next.topPx)
     setMeasured(previous => (isSameFrame(previous, next) ? previous : next))
   }, [frame, latest])
@@ -102,11 +108,20 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     if (rows.length === 0) lastLayout.current.isPositioned = false
     // A hidden frame cannot be scrolled, so it catches up when it is shown.
     if (element === null || rows.length === 0 || !isOnScreen) return
+    const heightPx = lastHeightPx.current
+    if (isReversed && staysAtEnd && isAtTop.current && lastLayout.current.isPositioned && heightPx !== null) {
+      // Live gets here for each update. Reading or setting the frame's position would force a layout.
+      const topPx = openingTop('end', rows.length, rowHeightPx, heightPx)
+      lastLayout.current = { firstIndex, isPositioned: true, scrollHeightPx: topPx + heightPx }
+      lastTopPx.current = topPx
+      reportTopRow(latest.current, topPx)
+      return
+    }
     const newRows = { rowCount: rows.length, firstIndex, rowHeightPx, staysAtEnd, opensAt }
     scrollFrameForNewRows(element, lastLayout.current, newRows, isReversed)
     lastLayout.current = { firstIndex, isPositioned: true, scrollHeightPx: element.scrollHeight }
     syncWithFrame()
-  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt, isOnScreen, syncWithFrame])
+  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt, isOnScreen, syncWithFrame, latest])
 
   useResize(frame, syncWithFrame)
   useEdgeLoading(frame, rows, latest)

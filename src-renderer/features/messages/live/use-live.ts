@@ -1,7 +1,8 @@
 // Connects a list's open end to React, and holds how the user is viewing it: paused, following its newest row, or staying at a selected one.
-import { createContext, useEffect, useMemo, useRef, useState } from 'react'
+import { createContext, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
+import { useIsActiveTab } from '../../../bridge/active.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
 import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
@@ -75,15 +76,40 @@ export function useLive({ reading, start, failure: startFailure, isInspecting }:
 /** `records.scan` needs a filter. */
 const everyRecord: ScanFilter = { kind: 'query', text: 'offset>=0', caseSensitive: false }
 
-/** Creates a loader whenever the start or the request changes, and renders its rows at most once per frame. */
+interface LoadedEnd {
+  readonly loader: OpenEndLoader
+  readonly end: OpenEnd
+}
+
+/** Renders the newest value at most once per frame, and in a hidden tab only when that is shown again. */
+function useLoadedEnd(): readonly [LoadedEnd | null, (next: LoadedEnd) => void] {
+  const [rendered, setRendered] = useState<LoadedEnd | null>(null)
+  const newest = useRef(rendered)
+  const frame = useRef(0)
+  const isOnScreen = useIsActiveTab()
+  const latestIsOnScreen = useLatestValue(isOnScreen)
+  useLayoutEffect(() => {
+    if (isOnScreen) setRendered(newest.current)
+  }, [isOnScreen])
+  const update = useCallback(
+    (next: LoadedEnd) => {
+      newest.current = next
+      cancelAnimationFrame(frame.current)
+      if (latestIsOnScreen.current) frame.current = requestAnimationFrame(() => setRendered(next))
+    },
+    [latestIsOnScreen],
+  )
+  return [rendered, update]
+}
+
+/** Creates a loader whenever the start or the request changes. */
 function useLoader(reading: MessageReading, start: LogEnds | null, options: RowOptions) {
   const { context } = reading
   const filter = options.filter ?? ('topic' in context ? everyRecord : null)
   const scan = { ...context, ...options, filter, start: { kind: 'newest' }, untilMs: null, hitsMax: liveRowsMax } as const
   const scanJson = JSON.stringify(scan)
   const replacements = useReplacementCount(context.connection)
-  const [state, setState] = useState<{ readonly loader: OpenEndLoader; readonly end: OpenEnd } | null>(null)
-  const frame = useRef(0)
+  const [state, setState] = useLoadedEnd()
   const onLogReplaced = useLatestValue(reading.forgetLog)
   const loader = useMemo(() => {
     if (start === null) return null
@@ -93,15 +119,12 @@ function useLoader(reading: MessageReading, start: LogEnds | null, options: RowO
       start,
       scanAfter: (after, names, signal) =>
         streamScan({ ...request, ...(names && { topics: { kind: 'names', names } as const }), outlines: true, after }, signal),
-      onChange(end) {
-        cancelAnimationFrame(frame.current)
-        frame.current = requestAnimationFrame(() => setState({ loader: created, end }))
-      },
+      onChange: end => setState({ loader: created, end }),
       onLogReplaced: topic => onLogReplaced.current(topic),
     })
     return created
     // oxlint-disable-next-line react-hooks/exhaustive-deps -- A restored cluster has other records at the same offsets.
-  }, [start, scanJson, replacements, onLogReplaced])
+  }, [start, scanJson, replacements, onLogReplaced, setState])
   return { loader, received: state?.loader === loader ? state.end : emptyOpenEnd }
 }
 

@@ -15,7 +15,7 @@ import { listRecentSearches, shortenLabel, toTopicKey } from './search-history.t
 import { useSearchHistory } from './search-storage.ts'
 import { canSearch, mustWaitForEnter } from './search.ts'
 import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
-import { useTypedDraft } from './use-typed-draft.ts'
+import { type FollowDraft, useTypedDraft } from './use-typed-draft.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import type { QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { texts } from './texts.ts'
@@ -28,6 +28,7 @@ const labels = texts.scan
 interface SearchFieldProps {
   /** The state of the Messages view. */
   readonly messages: Messages
+  readonly followDraft: FollowDraft
   /** Moves the focus to the rows. */
   readonly onArrowDown: () => void
 }
@@ -36,10 +37,10 @@ interface SearchFieldProps {
  * The search box of the Messages view. Typing filters the loaded rows, and Enter starts a scan, which searches the whole topic from the
  * chosen start. The `draft` is the query in the box, and `submitted` is the query of the current scan.
  */
-export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
+export function SearchField({ messages, followDraft, onArrowDown }: SearchFieldProps) {
   const { context, searching, loadedRows } = messages
   const { search, submit } = searching
-  const { draft, type, apply, flush } = useTypedDraft(searching)
+  const { draft, type, apply, flush } = useTypedDraft(searching, followDraft)
   const latest = useLatestValue({ onArrowDown, submit })
   const moveToRows = () => {
     // The rows must be those of the typed text.

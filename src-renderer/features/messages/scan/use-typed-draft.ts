@@ -1,11 +1,35 @@
-import { useCallback, useEffect, useState } from 'react'
+// A change of the list's state renders the whole view. So typed text first goes only to the search box, and the list follows at a pause,
+// in a transition that the next key cancels.
+import { startTransition, useCallback, useEffect, useLayoutEffect, useMemo, useState } from 'react'
 import type { QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
+import type { ListProps, ListState } from '../reading/list-state.ts'
 import { applyEdit, type Search } from './search.ts'
 import type { Searching } from './use-search.ts'
 
-/** The list follows the search box once no key has been pressed for this long. */
 const typingPauseMs = 200
+
+/** Holds a draft until `search` changes, whether by applying that draft or otherwise. */
+function usePendingDraft(search: Search) {
+  const [edit, setEdit] = useState<{ readonly base: Search; readonly draft: QueryDraft } | null>(null)
+  if (edit !== null && edit.base !== search) setEdit(null)
+  const setDraft = useCallback((draft: QueryDraft | null) => setEdit(draft && { base: search, draft }), [search])
+  return [edit?.base === search ? edit.draft : null, setDraft] as const
+}
+
+/** Applies a draft to the list in a transition. Null cancels one that has not been rendered yet. */
+export type FollowDraft = (draft: QueryDraft | null) => void
+
+/** A change of tab state always renders synchronously. So the draft is rendered from React state, and stored afterwards. */
+export function useFollowingList({ list, changeList }: ListProps): readonly [ListState, FollowDraft] {
+  const [draft, setDraft] = usePendingDraft(list.search)
+  const search = useMemo(() => draft && applyEdit(list.search, draft), [list.search, draft])
+  useLayoutEffect(() => {
+    if (search !== null) changeList({ search })
+  }, [search, changeList])
+  const follow = useCallback<FollowDraft>(next => startTransition(() => setDraft(next)), [setDraft])
+  return [useMemo(() => (search === null ? list : { ...list, search }), [list, search]), follow]
+}
 
 interface TypedDraft {
   /** The content of the box, which is ahead of `search.draft` while the user is typing. */
@@ -18,31 +42,26 @@ interface TypedDraft {
   readonly flush: () => void
 }
 
-/** Keeps typed text out of the list's state, a change of which renders the whole view. Any new `search` replaces that text. */
-export function useTypedDraft({ search, setSearch }: Pick<Searching, 'search' | 'setSearch'>): TypedDraft {
-  const [edit, setEdit] = useState<{ readonly base: Search; readonly draft: QueryDraft } | null>(null)
-  const pending = edit?.base === search ? edit.draft : null
-  const draft = pending ?? search.draft
-  const apply = (next: QueryDraft) => {
-    // Toggling the case reruns a search only if the text is unchanged, so the pending text is applied first.
-    setSearch(applyEdit(pending === null ? search : applyEdit(search, pending), next))
-    setEdit(null)
-  }
+export function useTypedDraft({ search, setSearch }: Searching, follow: FollowDraft): TypedDraft {
+  const [pending, setPending] = usePendingDraft(search)
+  // Toggling the case reruns a search only if the text is unchanged, so the pending text is applied first.
+  const apply = (next: QueryDraft) => setSearch(applyEdit(pending === null ? search : applyEdit(search, pending), next))
   const latest = useLatestValue({ pending, apply })
   const flush = useCallback(() => {
     if (latest.current.pending !== null) latest.current.apply(latest.current.pending)
   }, [latest])
   useEffect(() => {
     if (pending === null) return undefined
-    const timer = setTimeout(flush, typingPauseMs)
+    const timer = setTimeout(() => follow(pending), typingPauseMs)
     return () => clearTimeout(timer)
-  }, [pending, flush])
+  }, [pending, follow])
   // Back must restore the text, even if the user has left the page before a pause.
   useEffect(() => flush, [flush])
   const type = (next: QueryDraft) => {
     const endsSearch = search.submitted !== null && next.text.trim() === ''
-    if (endsSearch) apply(next)
-    else setEdit({ base: search, draft: next })
+    if (endsSearch) return apply(next)
+    follow(null)
+    setPending(next)
   }
-  return { draft, type, apply, flush }
+  return { draft: pending ?? search.draft, type, apply, flush }
 }
