@@ -6,6 +6,7 @@ import { emptyDraft } from '../../src-renderer/common/query-box/query-draft.ts'
 import { QueryHints } from '../../src-renderer/common/query-box/query-hints.tsx'
 import { Button } from '../../src-renderer/widgets/controls/button.tsx'
 import { Dialog } from '../../src-renderer/widgets/dialogs/dialog.tsx'
+import { row } from '../helpers/data/record-rows.ts'
 import { renderComponent } from './harness/render.tsx'
 
 function QueryDialog({ onSubmit }: { readonly onSubmit: (query: string) => void }) {
@@ -37,4 +38,16 @@ it.each([
   const terms = [{ before: '', after: '', text: termText, share: 0.5, isEstimate: false, note: null }]
   await renderComponent(<QueryHints explanation={{ terms, hints: [] }} query={{ ...emptyDraft, text }} onFix={() => undefined} />)
   expect(screen.queryAllByRole('group', { name: 'Terms of the query' })).toHaveLength(count)
+})
+
+it('collects the fields of the rows once, however many keys are pressed', async () => {
+  const readHeaders = vi.fn<() => []>(() => [])
+  const rows = [Object.defineProperty(row(0, 1), 'headers', { get: readHeaders })]
+  function Box() {
+    const [draft, setDraft] = useState(emptyDraft)
+    return <QueryBox label="Records" placeholder="" value={draft} onChange={setDraft} rows={rows} />
+  }
+  const { user } = await renderComponent(<Box />)
+  await user.type(screen.getByRole('combobox', { name: 'Query' }), 'part')
+  expect(readHeaders).toHaveBeenCalledOnce()
 })

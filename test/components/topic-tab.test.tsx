@@ -1,5 +1,5 @@
 import { act, fireEvent, screen, waitFor } from '@testing-library/react'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { TopicPage } from '../../src-renderer/app/topic/topic-page.tsx'
 import { reloadConnection } from '../../src-renderer/bridge/bridge.ts'
 import { importFile } from '../../src-renderer/navigation/import-file.ts'
@@ -126,4 +126,42 @@ it('rejects a dropped file on a read-only connection', async () => {
   act(() => importFile('staging', 'orders', new File(['{}'], 'orders.jsonl')))
   await screen.findByText('orders.jsonl cannot be imported')
   expect(screen.queryByRole('dialog')).toBeNull()
+})
+
+/** Types without yielding, so that no pause can pass between the keys. */
+function typeAtOnce(text: string): HTMLTextAreaElement {
+  const box = screen.getByRole<HTMLTextAreaElement>('combobox', { name: 'Query' })
+  act(() => box.focus())
+  for (const character of text) fireEvent.change(box, { target: { value: box.value + character } })
+  return box
+}
+
+it('changes only the search box for a key, and lets the list follow', async () => {
+  const { bridge } = await openSearch()
+  bridge.emit('records.scan', hit(2))
+  await findKey(2)
+  const onStateChange = vi.fn<() => void>()
+  onTestFinished(useTabStates.subscribe(onStateChange))
+  const box = typeAtOnce(' nowhere')
+  expect(onStateChange).not.toHaveBeenCalled()
+  expect(screen.getByRole('grid').textContent).toContain('k-2')
+  await waitFor(() => expect(screen.getByRole('grid').textContent).not.toContain('k-2'))
+  expect(box.value).toBe('paid nowhere')
+  expect(JSON.stringify(useTabStates.getState())).toContain('paid nowhere')
+})
+
+it('searches for exactly the typed text if Enter comes before the list has followed', async () => {
+  const { bridge } = await openSearch()
+  fireEvent.keyDown(typeAtOnce(' late'), { key: 'Enter' })
+  await waitFor(() => expect(bridge.inputs('records.scan').at(-1)?.filter).toMatchObject({ text: 'paid late' }))
+})
+
+it.each([
+  ['the box loses the focus', (box: HTMLElement) => box.blur()],
+  ['the page is left', () => tabs.openInNewTab(orders)],
+])('stores the typed text at once when %s', async (_, leave) => {
+  await openSearch()
+  const box = typeAtOnce(' late')
+  act(() => leave(box))
+  expect(JSON.stringify(useTabStates.getState())).toContain('paid late')
 })

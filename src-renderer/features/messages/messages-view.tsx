@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useRef, useState, useContext } from 'react'
+import { useCallback, useEffect, useMemo, useRef, useState, useContext } from 'react'
 import { ChartBar, Play } from 'lucide-react'
 import { useIsActiveTab } from '../../bridge/active.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
@@ -72,9 +72,11 @@ function OpenedMessages({ list: storedList, changeList, ...props }: MessagesView
   const [viewRef, focusRows] = useFocusRows(messages)
   useArrivalFocus(messages, [viewRef, focusRows])
   // The histogram highlights this range. It is null unless the user has chosen to read a time range.
-  const chosenTimeRange = findChosenTimeRange(reading.choice, readContext)
-  const readTimeRange = (fromMs: number, untilMs: number) =>
-    reading.choose({ ...reading.choice, kind: 'between', timestampMs: fromMs, untilMs })
+  const chosenTimeRange = useMemo(() => findChosenTimeRange(reading.choice, readContext), [reading.choice, readContext])
+  const readTimeRange = useCallback(
+    (fromMs: number, untilMs: number) => reading.choose({ ...reading.choice, kind: 'between', timestampMs: fromMs, untilMs }),
+    [reading],
+  )
   const list = (
     <WithHistogram
       context={readContext}

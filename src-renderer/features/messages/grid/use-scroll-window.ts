@@ -97,7 +97,7 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
     if (lastLayout.current.isPositioned && isResized) scrollFrameAfterResize(element, latest.current)
     const next = measureFrame(element, lastLayout.current, latest.current.isReversed)
     lastTopPx.current = next.topPx
-    isAtTop.current = element.scrollTop === 0
+    isAtTop.current = element.scrollTop <= 0
     reportTopRow(latest.current, next.topPx)
     setMeasured(previous => (isSameFrame(previous, next) ? previous : next))
   }, [frame, latest])

@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState, type ReactNode } from 'react'
+import { memo, useEffect, useMemo, useState, type ReactNode } from 'react'
 import { TriangleAlert } from 'lucide-react'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useTopicSummary } from '../../../bridge/use-topics.ts'
@@ -54,7 +54,8 @@ export function WithHistogram({ children, ...props }: WithHistogramProps) {
 
 type HistogramProps = Omit<WithHistogramProps, 'children'> & Pick<HistogramBarsProps, 'inView'>
 
-function Histogram(props: HistogramProps) {
+/** Memoized, because new rows render the list first, and only then change `inView`. */
+const Histogram = memo(function Histogram(props: HistogramProps) {
   const { search, inView } = props
   const newestVisibleMs = inView?.toMs ?? 0
   const newestMatchMs = search?.rows.at(-1)?.timestampMs ?? 0
@@ -92,7 +93,7 @@ function Histogram(props: HistogramProps) {
       )}
     </div>
   )
-}
+})
 
 /** Loads and refreshes the counts. `newestMs` is the latest timestamp among the visible rows and the search's matches. */
 function useHistogram({ context, isActiveTab, isLoadingRows, hasSidePanel }: HistogramProps, newestMs: number) {

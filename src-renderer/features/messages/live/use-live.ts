@@ -1,8 +1,8 @@
 // Connects a list's open end to React, and holds how the user is viewing it: paused, following its newest row, or staying at a selected one.
-import { createContext, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
+import { createContext, useEffect, useMemo, useRef, useState } from 'react'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
-import { useIsActiveTab } from '../../../bridge/active.ts'
+import { useFrameState } from '../../../bridge/use-frame-state.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
 import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
@@ -76,32 +76,6 @@ export function useLive({ reading, start, failure: startFailure, isInspecting }:
 /** `records.scan` needs a filter. */
 const everyRecord: ScanFilter = { kind: 'query', text: 'offset>=0', caseSensitive: false }
 
-interface LoadedEnd {
-  readonly loader: OpenEndLoader
-  readonly end: OpenEnd
-}
-
-/** Renders the newest value at most once per frame, and in a hidden tab only when that is shown again. */
-function useLoadedEnd(): readonly [LoadedEnd | null, (next: LoadedEnd) => void] {
-  const [rendered, setRendered] = useState<LoadedEnd | null>(null)
-  const newest = useRef(rendered)
-  const frame = useRef(0)
-  const isOnScreen = useIsActiveTab()
-  const latestIsOnScreen = useLatestValue(isOnScreen)
-  useLayoutEffect(() => {
-    if (isOnScreen) setRendered(newest.current)
-  }, [isOnScreen])
-  const update = useCallback(
-    (next: LoadedEnd) => {
-      newest.current = next
-      cancelAnimationFrame(frame.current)
-      if (latestIsOnScreen.current) frame.current = requestAnimationFrame(() => setRendered(next))
-    },
-    [latestIsOnScreen],
-  )
-  return [rendered, update]
-}
-
 /** Creates a loader whenever the start or the request changes. */
 function useLoader(reading: MessageReading, start: LogEnds | null, options: RowOptions) {
   const { context } = reading
@@ -109,7 +83,7 @@ function useLoader(reading: MessageReading, start: LogEnds | null, options: RowO
   const scan = { ...context, ...options, filter, start: { kind: 'newest' }, untilMs: null, hitsMax: liveRowsMax } as const
   const scanJson = JSON.stringify(scan)
   const replacements = useReplacementCount(context.connection)
-  const [state, setState] = useLoadedEnd()
+  const [state, setState] = useFrameState<{ readonly loader: OpenEndLoader; readonly end: OpenEnd }>()
   const onLogReplaced = useLatestValue(reading.forgetLog)
   const loader = useMemo(() => {
     if (start === null) return null

@@ -1,0 +1,90 @@
+import { act, cleanup, render, screen } from '@testing-library/react'
+import { afterEach, expect, it, vi } from 'vitest'
+import { ActiveTab } from '../../src-renderer/bridge/active.ts'
+import { useFrameState } from '../../src-renderer/bridge/use-frame-state.ts'
+import { useLocalCluster, useLocalOf } from '../../src-renderer/common/cluster/local-cluster.ts'
+import { type ScrollInput, useScrollWindow } from '../../src-renderer/features/messages/grid/use-scroll-window.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
+import { row } from '../helpers/data/record-rows.ts'
+import { renderComponent } from './harness/render.tsx'
+
+afterEach(cleanup)
+
+const ignore = () => undefined
+const followingList: Omit<ScrollInput, 'rows'> = {
+  firstIndex: 0,
+  rowHeightPx: 28,
+  opensAt: 'end',
+  selectedIndex: null,
+  staysAtEnd: true,
+  isReversed: true,
+  onNearStart: ignore,
+  onNearEnd: ignore,
+  onScrolledAway: ignore,
+  onScrolledToEnd: ignore,
+  onFarFromEnd: ignore,
+  onTopRow: ignore,
+}
+
+function List({ rows }: Pick<ScrollInput, 'rows'>) {
+  const [frame, view] = useScrollWindow({ ...followingList, rows })
+  return (
+    <div ref={frame} data-testid="frame">
+      {view.to}
+    </div>
+  )
+}
+
+const listRows = (length: number) => Array.from({ length }, (_, offset) => row(0, offset))
+
+it('shows new rows at the top of a following list without measuring it', () => {
+  const { rerender } = render(<List rows={listRows(100)} />)
+  const frame = screen.getByTestId('frame')
+  const measure = vi.fn<() => number>(() => 0)
+  for (const name of ['scrollHeight', 'scrollTop', 'clientHeight'])
+    Object.defineProperty(frame, name, { get: measure, set: measure })
+  rerender(<List rows={listRows(105)} />)
+  expect(frame.textContent).toBe('105')
+  expect(measure).not.toHaveBeenCalled()
+})
+
+function Arrivals() {
+  const [text, setText] = useFrameState<string>()
+  return (
+    <button type="button" onClick={() => setText('arrived')}>
+      {text}
+    </button>
+  )
+}
+
+it('renders what has arrived in a hidden tab only when that is shown', async () => {
+  const renderTab = (isShown: boolean) => (
+    <ActiveTab value={isShown}>
+      <Arrivals />
+    </ActiveTab>
+  )
+  const { rerender } = render(renderTab(false))
+  const button = screen.getByRole('button')
+  await act(async () => {
+    button.click()
+    await new Promise(requestAnimationFrame)
+  })
+  expect(button.textContent).toBe('')
+  rerender(renderTab(true))
+  expect(button.textContent).toBe('arrived')
+})
+
+const LocalState = () => <p>{useLocalOf('local')?.state}</p>
+
+it('does not render a hidden tab when the local cluster changes', async () => {
+  await renderComponent(
+    <>
+      <LocalState />
+      <ActiveTab value={false}>
+        <LocalState />
+      </ActiveTab>
+    </>,
+  )
+  act(() => useLocalCluster.setState({ local: { state: 'stopped', brokers: [] } as unknown as LocalClusterView }))
+  expect(screen.getAllByText('stopped')).toHaveLength(1)
+})
