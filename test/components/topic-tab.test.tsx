@@ -158,6 +158,7 @@ it('searches for exactly the typed text if Enter comes before the list has follo
 
 it.each([
   ['the box loses the focus', (box: HTMLElement) => box.blur()],
+  ['more is pasted', (box: HTMLElement) => void fireEvent.change(box, { target: { value: 'paid late order' } })],
   ['the page is left', () => tabs.openInNewTab(orders)],
 ])('stores the typed text at once when %s', async (_, leave) => {
   await openSearch()

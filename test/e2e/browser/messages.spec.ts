@@ -181,7 +181,7 @@ async function scrolledKeys(direction: 1 | -1): Promise<Set<number>> {
   return new Set(found)
 }
 
-test('filters the loaded rows without Enter, and highlights the matches', async () => {
+test('filters the loaded rows at once, and highlights the matches', async () => {
   const bench = workbench(page)
   await bench.startAt('At offset', '1000')
   await expect(keyOf(3_000)).toBeVisible()

@@ -34,7 +34,7 @@ export function useFollowingList({ list, changeList }: ListProps): readonly [Lis
 interface TypedDraft {
   /** The content of the box, which is ahead of `search.draft` while the user is typing. */
   readonly draft: QueryDraft
-  /** Changes only the box, and the list at the next pause. */
+  /** For a single key, changes only the box, and the list at the next pause. */
   readonly type: (draft: QueryDraft) => void
   /** Changes the box and the list. */
   readonly apply: (draft: QueryDraft) => void
@@ -46,6 +46,7 @@ export function useTypedDraft({ search, setSearch }: Searching, follow: FollowDr
   const [pending, setPending] = usePendingDraft(search)
   // Toggling the case reruns a search only if the text is unchanged, so the pending text is applied first.
   const apply = (next: QueryDraft) => setSearch(applyEdit(pending === null ? search : applyEdit(search, pending), next))
+  const draft = pending ?? search.draft
   const latest = useLatestValue({ pending, apply })
   const flush = useCallback(() => {
     if (latest.current.pending !== null) latest.current.apply(latest.current.pending)
@@ -58,10 +59,17 @@ export function useTypedDraft({ search, setSearch }: Searching, follow: FollowDr
   // Back must restore the text, even if the user has left the page before a pause.
   useEffect(() => flush, [flush])
   const type = (next: QueryDraft) => {
-    const endsSearch = search.submitted !== null && next.text.trim() === ''
-    if (endsSearch) return apply(next)
+    // More keys rarely follow a paste, or the emptying of the box.
+    if (next.text.trim() === '' || !differsByOneCharacter(draft.text, next.text)) return apply(next)
     follow(null)
     setPending(next)
   }
-  return { draft: pending ?? search.draft, type, apply, flush }
+  return { draft, type, apply, flush }
+}
+
+function differsByOneCharacter(one: string, other: string): boolean {
+  const [shorter, longer] = one.length < other.length ? [one, other] : [other, one]
+  let index = 0
+  while (index < shorter.length && shorter[index] === longer[index]) index += 1
+  return longer.slice(index + 1) === shorter.slice(index)
 }
