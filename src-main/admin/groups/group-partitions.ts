@@ -48,7 +48,7 @@ export function toGroupPartition({ topic, partition }: TopicPartition, state: Pa
 }
 
 /** Undefined for a partition without lag. */
-export function toBacklog(row: GroupPartition): (Backlog & TopicPartition) | undefined {
+function toBacklog(row: GroupPartition): (Backlog & TopicPartition) | undefined {
   const { topic, partition, lag, endOffset } = row
   return (lag ?? 0) > 0 && endOffset !== null ? { topic, partition, offset: findResumeOffset(row), endOffset } : undefined
 }
