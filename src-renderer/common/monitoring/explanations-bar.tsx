@@ -41,7 +41,7 @@ interface ExplanationsBarProps {
   /** Keeps the bar to one line until a question is chosen, by cutting off the first notable explanation beside the questions. */
   readonly isCompact?: boolean
   /** With this, the bar appears by itself only if the list is empty, or if a cause was observed and there is room. */
-  readonly list?: ListStatus
+  readonly list?: Pick<ListStatus, 'isEmpty' | 'isCramped'>
 }
 
 /** A submenu that opens the page's bar at a question. */

@@ -107,7 +107,7 @@ function createFieldOverrides(
 }
 
 /** Adapts a record column to show a key's latest record. */
-function toKeyColumn({ value, render, ...column }: Column<RecordRow>): Column<KeyRow> {
+function toKeyColumn({ value, render, comparison: _comparison, ...column }: Column<RecordRow>): Column<KeyRow> {
   return { ...column, value: row => value(row.record), ...(render === undefined ? {} : { render: row => render(row.record) }) }
 }
 

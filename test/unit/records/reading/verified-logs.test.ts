@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { batchHeaderBytes } from '../../../../broker-core/kafka/records/batch-header.ts'
-import { type RemoteCache, VerifiedLogs } from '../../../../src-main/records/reading/cache/verified-logs.ts'
+import { findCacheableTopics, type RemoteCache, VerifiedLogs } from '../../../../src-main/records/reading/cache/verified-logs.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
@@ -36,19 +36,20 @@ it.each([
   ['is trimmed if its oldest records were deleted', { ...unchanged, startOffset: 2 }, [logId], ['trim', logId, 2]],
   ['is discarded if all its records were deleted', { ...unchanged, startOffset: 3 }, [], ['discard', logId]],
   ['is discarded if the broker has other records', { ...unchanged, values: ['a', 'b', 'x'] }, [], ['discard', logId]],
-  ['is disabled by the policy compact', { ...unchanged, policy: 'compact' }, [], ['disable']],
-  ['is disabled by the policy compact,delete', { ...unchanged, policy: 'compact,delete' }, [], ['disable']],
+  ['is disabled by the policy compact', { ...unchanged, policy: 'compact' }, [], ['disable', ['t']]],
+  ['is disabled by the policy compact,delete', { ...unchanged, policy: 'compact,delete' }, [], ['disable', ['t']]],
 ])('a cached log %s', async (_, { policy, startOffset, values }, usableIds, notification) => {
   const cachedBatch = createLog(unchanged.values).batches.at(-1)!
   const newest = { header: cachedBatch.subarray(0, batchHeaderBytes), sizeBytes: cachedBatch.length }
   const notifications: unknown[] = []
   const cache: RemoteCache = {
-    call: (() => Promise.resolve([{ id: logId, newest }])) as RemoteCache['call'],
+    call: ((name: string) => Promise.resolve(name === 'open' ? [{ id: logId, newest }] : [])) as RemoteCache['call'],
     notify: (...args) => void notifications.push(args),
   }
   const log = createLog(values)
   log.startOffset = startOffset
-  const logs = new VerifiedLogs(await serveTopic(log, policy), 't', cache)
+  const client = await serveTopic(log, policy)
+  const logs = new VerifiedLogs(client, 't', cache, findCacheableTopics(client, ['t'], cache))
 
   const verified = await logs.verify([0], { known: { id: undefined }, signal: new AbortController().signal })
 
