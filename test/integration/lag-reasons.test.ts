@@ -77,6 +77,7 @@ it.each([
       source: { client } as GroupSource,
       runningApp: undefined,
       openCluster: async () => sampler,
+      isClusterOpen: () => false,
       isWatching,
       signal: new AbortController().signal,
     })
