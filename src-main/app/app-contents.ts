@@ -1,11 +1,12 @@
 // Applies a cluster's declared contents: at the start, after a reset, and when `up` brings a changed file. Also keeps what a restore has
 // brought back.
+import { unlimitedOffsetsRetention } from '../../broker-core/broker/controller/kept-offsets.ts'
 import type { Network } from '../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { refused } from '../base/failures.ts'
 import type { Notices } from '../base/notices.ts'
 import { messageOf, printError } from '../base/process/process-end.ts'
-import { type ClusterShape, keptOffsets, membersOf } from '../local-cluster/cluster-shape.ts'
+import { type ClusterShape, membersOf } from '../local-cluster/cluster-shape.ts'
 import type { LocalCluster } from '../local-cluster/open-local-cluster.ts'
 import type { ContentsReport } from './contents/contents-target.ts'
 import { describeUndo, differenceTitle, explainNoRoomForFresh, freshAdvice } from './project-advice.ts'
@@ -59,13 +60,11 @@ export function createAppContents(
     }
     try {
       const { withContentsTarget } = await import('./contents/contents-target.ts')
-      const { keepRecords, listTopicsWithRecords } = await import('../local-cluster/keep-records.ts')
+      const { keepRestoredRecords } = await import('../local-cluster/keep-records.ts')
       await withContentsTarget({ host, registryUrl: undefined, env, isEphemeral }, async ({ client }) => {
-        const change = await keepRecords(client, await listTopicsWithRecords(client), 'restored')
+        const change = await keepRestoredRecords(client)
         if (change !== undefined) announce(change)
       })
-      if ({ ...host.shape.chosen, ...host.shape.overrides }[keptOffsets.name] === keptOffsets.value)
-        announce(`Committed offsets do not expire, because the settings have ${keptOffsets.name}=${keptOffsets.value}.`)
       cluster.markRestoreProtected()
     } catch (error) {
       announce(`The restored records may expire after seven days: ${messageOf(error)}`, 'warning')
@@ -139,7 +138,11 @@ export function createAppContents(
   }
 }
 
+/** A restore by release 0.6.0 saved this property. */
+const isSavedByRestore = (name: string, value: string): boolean =>
+  name === unlimitedOffsetsRetention.name && value === unlimitedOffsetsRetention.value
+
 const listUndeclaredProperties = ({ chosen = {}, overrides }: ClusterShape): string[] =>
   Object.entries(chosen)
-    .filter(([name, value]) => !Object.hasOwn(overrides, name) && !(name === keptOffsets.name && value === keptOffsets.value))
+    .filter(([name, value]) => !Object.hasOwn(overrides, name) && !isSavedByRestore(name, value))
     .map(([name, value]) => `The settings have the server property ${name}=${value}, which the file does not declare.`)

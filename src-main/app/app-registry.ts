@@ -1,11 +1,11 @@
 // Opens the schema registry of the app's local cluster, either on the port that the user chose or on a free one. This happens before the
 // brokers start, so that the UI knows the address from the beginning. The registry's code is only imported if a registry is wanted.
-import { join } from 'node:path'
 import type { Network } from '../../broker-core/kafka/env/network.ts'
 import type { LocalCluster } from '../local-cluster/open-local-cluster.ts'
 import { registryAccess } from '../local-cluster/security/registry-access.ts'
 import { describePortError } from '../base/process/listen-on-loopback.ts'
 import type { Notices } from '../base/notices.ts'
+import { idLedgerPath } from '../settings/directories.ts'
 import type { LocalRegistry } from './local-registry.ts'
 
 export interface AppRegistryOptions {
@@ -91,7 +91,7 @@ async function openRegistryOnFreePort(
 const registryOptions = ({ host }: LocalCluster, notices: Notices) => ({
   ...registryAccess(host),
   containers: host.containers,
-  idLedgerPath: join(host.shape.dataDirectory, 'schema-ids.jsonl'),
+  idLedgerPath: idLedgerPath(host.shape.dataDirectory),
   warn: (problem: string) => notices.add('warning', 'Schema registry', problem, 'local'),
   fault: host.faults.forRegistry(),
   errors: host.traffic.registry,

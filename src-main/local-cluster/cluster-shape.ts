@@ -60,9 +60,6 @@ export const ownProperties = [
   'process.roles',
 ]
 
-/** The saved server property that keeps the committed offsets of a restored snapshot. Kafka has no value for "forever". */
-export const keptOffsets = { name: 'offsets.retention.minutes', value: '2147483647' } as const
-
 export const brokerDirectory = (dataDirectory: string, nodeId: number): string => `${dataDirectory}/broker-${nodeId}`
 
 /** The maximum number of brokers, voters included: all of them share one process. */

@@ -1,8 +1,10 @@
-// Seeds, imports and restored snapshots must outlast Kafka's default retention on a persistent cluster. One rule covers them all: their
-// topic gets `retention.ms=-1`, unless someone has chosen its retention, on the topic or for the brokers.
-import { alterConfigs, type ConfigValue, describeConfigs } from '../../broker-core/client/admin/configs.ts'
+// Seeds, imports, copies and restored snapshots must outlast Kafka's default retention on a persistent cluster. One rule covers them all:
+// their topic gets `retention.ms=-1`, and the cluster keeps its committed offsets, so that no group gets the kept records again. A retention
+// that someone has chosen, for the topic or for the brokers, is left alone.
+import { keepOffsetsProperty, unlimitedOffsetsRetention } from '../../broker-core/broker/controller/kept-offsets.ts'
+import { alterConfigs, type ConfigResource, type ConfigValue, describeConfigs } from '../../broker-core/client/admin/configs.ts'
 import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
-import { listTopics } from '../../broker-core/client/admin/topics.ts'
+import { describeTopics, listTopics } from '../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { toClientError } from '../base/failures.ts'
 import { isInternal } from '../base/internal-topics.ts'
@@ -22,36 +24,83 @@ export const isKeptByRule = ({ name, value, synonyms }: ConfigValue): boolean =>
   value === unlimitedRetention.value &&
   synonyms.every(it => it.source === 'topic' || it.source === 'default')
 
-export async function listExpiringByDefault(client: KafkaClient, topics: readonly string[]): Promise<string[]> {
+export type KeptKind = 'seed' | 'imported' | 'copied' | 'restored'
+
+/** What would expire after Kafka's default of seven days. */
+export interface Expiring {
+  readonly topics: readonly string[]
+  readonly hasOffsets: boolean
+}
+
+const brokerRetentionNames = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours']
+
+/** Returns what `keepRecords` would change. `newTopics` are about to be created without a retention of their own. */
+export async function findExpiring(
+  client: KafkaClient,
+  topics: readonly string[],
+  newTopics: readonly string[] = [],
+): Promise<Expiring> {
   const resources = topics.map(name => ({ type: 'topic', name }) as const)
   const described = await describeConfigs(client, resources, { names: [unlimitedRetention.name, 'cleanup.policy'] })
-  return described.flatMap(({ resource: { name }, error, message, configs }) => {
+  const expiring = described.flatMap(({ resource: { name }, error, message, configs }) => {
     if (error !== 'NONE') throw toClientError(error, message ?? 'its configs could not be read', { topic: name })
     const isDeleting = findConfig(configs, 'cleanup.policy')?.value?.includes('delete') === true
     return isDeleting && findConfig(configs, unlimitedRetention.name)?.source === 'default' ? [name] : []
   })
+  const [brokerId] = client.cluster().brokers.keys()
+  const names = [unlimitedOffsetsRetention.name, ...brokerRetentionNames]
+  const [broker] = await describeConfigs(client, [{ type: 'broker', name: String(brokerId) }], { names })
+  const isDefault = (name: string): boolean => findConfig(broker?.configs ?? [], name)?.source === 'default'
+  return {
+    topics: brokerRetentionNames.every(isDefault) ? [...expiring, ...newTopics] : expiring,
+    hasOffsets: isDefault(unlimitedOffsetsRetention.name),
+  }
 }
 
-/** Applies the rule, and returns the sentence that announces it, if any topic has changed. */
-export async function keepRecords(
-  client: KafkaClient,
-  topics: readonly string[],
-  kind: 'seed' | 'imported' | 'restored',
-): Promise<string | undefined> {
-  const expiring = await listExpiringByDefault(client, topics)
-  if (expiring.length === 0) return undefined
-  await mapConcurrently(expiring, 16, async name => {
-    const { error, message } = await alterConfigs(client, { type: 'topic', name }, [{ ...unlimitedRetention, operation: 'set' }])
-    if (error !== 'NONE') throw toClientError(error, message ?? 'its retention could not be set', { topic: name })
+/** Applies the rule, and returns the text that announces it, if anything has changed. */
+export async function keepRecords(client: KafkaClient, topics: readonly string[], kind: KeptKind): Promise<string | undefined> {
+  const expiring = await findExpiring(client, topics)
+  const setConfig = async (resource: ConfigResource, config: { readonly name: string; readonly value: string }) => {
+    const { error, message } = await alterConfigs(client, resource, [{ ...config, operation: 'set' }])
+    const context = resource.type === 'topic' ? { topic: resource.name } : {}
+    if (error !== 'NONE') throw toClientError(error, message ?? `${config.name} could not be set`, context)
+  }
+  // The topics come first, because a user may be allowed to change only those.
+  await mapConcurrently(expiring.topics, 16, name => setConfig({ type: 'topic', name }, unlimitedRetention))
+  // Also if the offsets are kept already, because the topic that keeps them may be deleted.
+  await setConfig({ type: 'broker', name: '' }, { name: keepOffsetsProperty, value: 'true' }).catch((error: unknown) => {
+    if (expiring.hasOffsets && expiring.topics.length === 0) throw error
   })
-  await waitForMetadataSync(client)
-  const otherCount = expiring.length - namesShownMax
-  const names = `${expiring.slice(0, namesShownMax).join(', ')}${otherCount > 0 ? ` and ${plural(otherCount, 'other topic')}` : ''}`
-  return `Set retention.ms=-1 on ${names}, so that the ${kind} records do not expire after seven days.`
+  const change = describeKeeping(expiring, kind, 'done')
+  if (change !== undefined) await waitForMetadataSync(client)
+  return change
+}
+
+export function describeKeeping({ topics, hasOffsets }: Expiring, kind: KeptKind, state: 'planned' | 'done'): string | undefined {
+  const otherCount = topics.length - namesShownMax
+  const names = `${topics.slice(0, namesShownMax).join(', ')}${otherCount > 0 ? ` and ${plural(otherCount, 'other topic')}` : ''}`
+  const [setting, expiry] =
+    state === 'done'
+      ? [`Set retention.ms=-1 on ${names}, so that the ${kind} records`, 'no longer expire']
+      : [
+          `The ${kind === 'copied' ? 'copy' : 'import'} will set retention.ms=-1 on ${names}, so that its records`,
+          'will no longer expire',
+        ]
+  const sentences = [
+    ...(topics.length > 0 ? [`${setting} do not expire after seven days.`] : []),
+    ...(hasOffsets ? [`This cluster’s committed offsets ${expiry}, so that no group gets the records again.`] : []),
+  ]
+  return sentences.join(' ') || undefined
+}
+
+export async function keepRestoredRecords(client: KafkaClient): Promise<string | undefined> {
+  const topics = await listTopicsWithRecords(client)
+  const isEmpty = topics.length === 0 && (await describeTopics(client, ['__consumer_offsets'])).length === 0
+  return isEmpty ? undefined : await keepRecords(client, topics, 'restored')
 }
 
 /** A partition whose offsets are unavailable counts as having records. */
-export async function listTopicsWithRecords(client: KafkaClient): Promise<string[]> {
+async function listTopicsWithRecords(client: KafkaClient): Promise<string[]> {
   const topics = (await listTopics(client)).filter(it => !isInternal(it))
   const partitions = topics.flatMap(({ name, partitions }) => partitions.map(it => ({ topic: name, ...it })))
   const led = partitions.filter(it => it.leaderId >= 0)

@@ -6,6 +6,7 @@
 // The cluster's initial brokers are also its KRaft voters. *Added* brokers came later, and are not controllers.
 // The settings are saved in `cluster.json` in the data directory. `directory.file` is its content, and `directory.remember` updates it.
 import { brokerConfig, configNumber, reserveProperty } from '../../broker-core/broker/config/broker-config.ts'
+import { keepOffsetsProperty } from '../../broker-core/broker/controller/kept-offsets.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
 import { FailureError } from '../contract/failure.ts'
 import { brokerFiles } from './cluster-members.ts'
@@ -284,7 +285,9 @@ function createHost(initialShape: ClusterShape, resources: HostResources, env: L
       })
       if (repairWarning !== undefined)
         onEvent({ level: 'warn', event: 'log-directory.repaired', fields: { repair: repairWarning } })
-      return env.run(withReserve(properties), onEvent, onRecovery, createFormatGuard(directory))
+      const allProperties = withReserve(properties)
+      if (!cluster.shape.isTemporary) allProperties.set(keepOffsetsProperty, 'auto')
+      return env.run(allProperties, onEvent, onRecovery, createFormatGuard(directory))
     },
     onEvent: env.onEvent,
     onStop: resources.onStop,

@@ -82,7 +82,8 @@ export const serverPropertyDocs: Readonly<Record<string, string>> = {
   'transaction.state.log.num.partitions': 'Number of partitions of __transaction_state. Only used when the topic is created.',
   'transaction.state.log.min.isr': 'In-sync replicas required for a write to __transaction_state.',
   'offsets.topic.num.partitions': 'Number of partitions of __consumer_offsets. Only used when the topic is created.',
-  'offsets.retention.minutes': 'How long the committed offsets of a group without members are kept.',
+  'offsets.retention.minutes':
+    'How long the committed offsets of a group without members are kept. By default, a cluster that keeps seeded, imported, copied or restored records keeps them forever.',
   'group.min.session.timeout.ms': 'The shortest session timeout that a member of a classic group may request.',
   'group.max.session.timeout.ms': 'The longest session timeout that a member of a classic group may request.',
   'group.initial.rebalance.delay.ms': 'How long a new classic group waits for more members before its first rebalance.',

@@ -10,6 +10,8 @@ import { snapshotFolder } from '../local-cluster/snapshots/snapshot-check.ts'
 import { checkTargetFolder, writeExport } from '../local-cluster/to-kafka/write-export.ts'
 import { exportInstructions } from '../local-cluster/to-kafka/export-texts.ts'
 import { readSourceCluster } from '../local-cluster/to-kafka/source-cluster.ts'
+import { idLedgerPath } from '../settings/directories.ts'
+import { readRetiredSchemas } from '../transfer/retired-schemas.ts'
 import { clusterFolder } from '../cli/connection/default-folder.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import { parseExportOptions } from '../cli/own/program-options.ts'
@@ -26,7 +28,9 @@ try {
   await checkTargetFolder(to, dataDirectory)
   const plan = await withStableFiles(dataDirectory, from => {
     const job = { ...options, source: readSourceCluster(dataDirectory), from, to, signal: interruption.signal }
-    return writeExport(job, nodeEnv({ logger: { write: () => undefined } }))
+    const env = nodeEnv({ logger: { write: () => undefined } })
+    const readRetired = () => readRetiredSchemas(from, env, job.signal)
+    return writeExport({ ...job, readRetiredSchemas: existsSync(idLedgerPath(dataDirectory)) ? readRetired : undefined }, env)
   })
   const headline = `Exported the cluster to ${to}. Stop Brokerbench if it uses the same ports, and run there: docker compose up -d`
   process.stdout.write(`${[headline, ...exportInstructions(plan)].join('\n')}\n`)

@@ -85,3 +85,6 @@ export function defaultDataDirectory(system: {
 
 /** The name prefix of temporary data directories. */
 export const temporaryClusterPrefix = 'brokerbench-cluster-'
+
+/** The file in which the built-in registry remembers every schema id. */
+export const idLedgerPath = (dataDirectory: string): string => join(dataDirectory, 'schema-ids.jsonl')

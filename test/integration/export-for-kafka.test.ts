@@ -8,8 +8,9 @@ import { checkTargetFolder, fillFolder, writeExport } from '../../src-main/local
 import { reallyIgnoresCase, RuledFolder, ruleSets } from '../helpers/fakes/ruled-folder.ts'
 import { readSourceCluster } from '../../src-main/local-cluster/to-kafka/source-cluster.ts'
 import { readMetadata } from '../../src-main/local-cluster/to-kafka/stored-metadata.ts'
-import { runBuilt, readComposeServices } from '../helpers/clusters/exported-cluster.ts'
+import { runBuilt, readComposeServices, readExportedSchemas, retireSchemaId } from '../helpers/clusters/exported-cluster.ts'
 import { scratchFolder } from '../helpers/system/scratch-folder.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 import { recordingFolder } from '../helpers/data/recorded-directories.ts'
 
 /** `interop/java` has the tests in which Apache Kafka runs an export. */
@@ -47,6 +48,29 @@ it('writes private copies with new addresses, and leaves the source as it is', a
   expect([...(voters?.values() ?? [])].map(voter => voter.listeners[0]?.host)).toEqual(['kafka-1', 'kafka-2', 'kafka-3'])
   expect(image.brokers.get(3)?.endpoints.map(it => it.host)).toEqual(['127.0.0.1', 'kafka-3'])
   expect(image.topicsByName.has('orders')).toBe(true)
+})
+
+it('creates _schemas for the retired ids, on every replica', async () => {
+  const [data, to] = [oldCluster(), join(scratchFolder(), 'export')]
+  const schema = retireSchemaId(data, 7)
+  expect(await runBuilt('export', to, '--for', 'kafka', '--data', data)).toMatchObject({ status: 0, stderr: '' })
+  for (const node of ['kafka-1', 'kafka-2', 'kafka-3']) expect(readExportedSchemas(to, node).get(7)).toBe(schema)
+  const { image } = readMetadata(join(to, 'kafka-2', 'data', '__cluster_metadata-0'), '', env)
+  expect(image.topicsByName.get('_schemas')?.partitions[0]?.replicas).toHaveLength(3)
+})
+
+it('gives Kafka the retired id and the offsets of a project that 0.6.0 has kept', async () => {
+  const project = scratchFolder()
+  execFileSync('tar', ['-xzf', join(projectFolder, 'test', 'fixtures', 'releases', '8bfa1bcd', 'project.tar.gz'), '-C', project])
+  const { retiredSchemaId } = JSON.parse(readFileSync(join(project, 'sample-ids.json'), 'utf8')) as { retiredSchemaId: number }
+  const [data, to] = [join(project, 'data'), join(project, 'export')]
+  const before = contentOf(data)
+  expect(await runBuilt('export', to, '--for', 'kafka', '--data', data)).toMatchObject({ status: 0, stderr: '' })
+  expect(contentOf(data)).toEqual(before)
+  const schemas = readExportedSchemas(to)
+  expect(schemas.get(retiredSchemaId)).toContain('Refund')
+  expect([...schemas.values()].join()).toContain('Shipment')
+  expect(readFileSync(join(to, 'kafka-1', 'server.properties'), 'utf8')).toContain('offsets.retention.minutes=2147483647')
 })
 
 it('refuses a folder that is not empty, or inside the data directory', async () => {

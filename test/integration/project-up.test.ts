@@ -133,6 +133,13 @@ it('starts afresh with other brokers, undoes that, and keeps imported and restor
   expect(await browse('shop', 'orders')).toMatchObject({ stdout: 'third\n' })
   writeFileSync(join(home, 'shop', 'old.txt'), 'paid')
   expect((await kafka('import', 'old.txt', '--topic', 'payments')).stderr).toContain('Set retention.ms=-1 on payments')
+  await kafka('topics', '-c', 'local', '--create', '--topic', 'plain')
+  const copy = async (...flags: string[]) => {
+    const { stdout, stderr } = await kafka('copy', 'plain', '--to-topic', 'archive', '--create', ...flags)
+    return stdout + stderr
+  }
+  expect(await copy('--dry-run')).toContain('The copy will set retention.ms=-1 on archive')
+  expect(await copy()).toContain('Set retention.ms=-1 on archive, so that the copied records')
   expect((await up('shop')).stderr).toContain('is up to date')
 
   expect((await kafka('snapshots', 'restore', 'Before reset 1')).stderr).toContain('brokerbench down')
@@ -141,11 +148,10 @@ it('starts afresh with other brokers, undoes that, and keeps imported and restor
   write('shop', project(2, 'first'))
   expect((await up('shop')).stderr.trim().split('\n')).toEqual([
     expect.stringContaining('Set retention.ms=-1 on payments, so that the restored records'),
-    expect.stringContaining('Committed offsets do not expire'),
   ])
   expect((await up('shop')).stderr).toMatch(/^[^\n]*is up to date.\n$/)
   await kafka('snapshots', 'save', 'last')
-  expect((await kafka('snapshots', 'restore', 'last')).stderr).toContain('Note: Committed offsets do not expire')
+  expect((await kafka('snapshots', 'restore', 'last')).stderr).not.toContain('Note:')
   expect(await browse('shop', 'orders')).toMatchObject({ stdout: 'first\n' })
 })
 

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
@@ -68,6 +69,13 @@ export class Project {
     return stderr
   }
 
+  /** Starts the stopped project while another program listens on the last port of its broker, or of its registry. */
+  async upBesideOtherProgram(service: 'bootstrap' | 'registry'): Promise<void> {
+    const other = createServer(socket => socket.destroy())
+    await once(other.listen(Number(this.#addresses[service].split(':').at(-1)), '127.0.0.1'), 'listening')
+    await this.up().finally(() => other.close())
+  }
+
   /** Runs `up` in the foreground, and kills it wherever it is after the delay. */
   async killUp(delayMs: number, ...flags: string[]): Promise<void> {
     const child = this.#spawn('up', [...upFlags, ...flags])
@@ -80,7 +88,7 @@ export class Project {
     return await use(client).finally(() => client.close())
   }
 
-  produce(topic: string, key: string, value: string): Promise<unknown> {
+  produce(topic: string, key: string, value: string | Uint8Array): Promise<unknown> {
     return this.withClient(async client => {
       const producer = new KafkaProducer({}, client)
       const record = { topic, key: Buffer.from(key), value: Buffer.from(value), timestamp: Date.now() + this.#shiftMs }

@@ -1,10 +1,12 @@
 // A project lives through a year. After every step, `up` must name exactly what differs from a new clone, nothing that was put there on
-// purpose may be gone, and every schema id must still mean its schema. `YEAR_SEED` chooses another year.
+// purpose may be gone, a caught-up group must get no record again, and every schema id must still mean its schema, also in bundles and
+// exports. `YEAR_SEED` chooses another year.
 import { expect, it } from 'vitest'
 import { committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { createTopics, deleteTopics } from '../../broker-core/client/admin/topics.ts'
 import { type NextFraction, pickOne, randomWholeNumber, seededRandom } from '../../src-main/base/random.ts'
 import { branches, type Contents, declaredNames, findDifferences } from './branches.ts'
+import { checkBundle, checkExport } from './copies.ts'
 import { Project } from './project.ts'
 
 const seed = Number(process.env['YEAR_SEED'] ?? 1)
@@ -21,7 +23,7 @@ class Year {
   readonly #random: NextFraction
   day = 0
   #branch = branches['main'] as Contents
-  /** What must not disappear: seed records, and what a restore has brought back. */
+  /** What must not disappear: seed records, copied records, the group's offset, and what a restore has brought back. */
   #kept: Data = { records: {}, offset: undefined }
   readonly #snapshots = new Map<string, Data>()
   /** What the application's serializers have cached. */
@@ -44,6 +46,7 @@ class Year {
       await this.#runCommand('snapshots', 'save', name, '--replace')
       this.#snapshots.set(name, await this.#readData())
     },
+    share: () => this.#share(),
     restore: () => this.#restore(),
     fresh: () => this.#startFresh(),
     kill: () => this.#killUp(),
@@ -84,7 +87,7 @@ class Year {
 
   async #readData(): Promise<Data> {
     const records: Record<string, string[]> = {}
-    for (const topic of declaredNames.topics) {
+    for (const topic of [...declaredNames.topics, 'archive']) {
       const stored = await this.project.read(topic)
       if (stored !== undefined) records[topic] = stored
     }
@@ -97,11 +100,12 @@ class Year {
     const { project } = this
     await project.withClient(client => createTopics(client, [{ name: 'canary' }]))
     await project.produce('canary', 'application', 'soon gone')
-    if (this.#toss()) await project.run('down')
+    const isStopped = this.#toss()
+    if (isStopped) await project.run('down')
     const days = randomWholeNumber(this.#random, 8, 60)
     project.jump(days)
     this.day += days
-    await project.up()
+    await (isStopped ? project.upBesideOtherProgram(this.#toss() ? 'bootstrap' : 'registry') : project.up())
     await expect.poll(() => project.read('canary').catch(String), poll).toEqual([])
     await project.withClient(client => deleteTopics(client, ['canary']))
   }
@@ -116,9 +120,22 @@ class Year {
     this.#schemasById.set(id, schema)
     for (const usedId of [id, pickOne(this.#random, [...this.#schemasById.keys()])])
       await project.produce('orders', 'application', `schema ${usedId} on day ${this.day}`)
+    await project.produce('customers', 'application', `signed up on day ${this.day}`)
     const target = ['--group', 'billing', '--topic', 'customers']
     await this.#runCommand('consumer-groups', '-c', 'local', ...target, '--reset-offsets', '--to-latest', '--execute')
-    this.#kept = { ...this.#kept, offset: undefined }
+    this.#kept = { ...this.#kept, offset: (await this.#readData()).offset }
+  }
+
+  /** Every serializer produces with its cached id. The orders are then copied to another topic, and the cluster is handed to someone else. */
+  async #share(): Promise<void> {
+    const { project } = this
+    await this.#produce()
+    await project.withClient(client => createTopics(client, [{ name: 'events' }]))
+    for (const id of this.#schemasById.keys()) await project.produce('events', 'application', Uint8Array.of(0, 0, 0, id >> 8, id))
+    await this.#runCommand('copy', 'orders', '--to-topic', 'archive', '--create')
+    const { records, offset } = await this.#readData()
+    this.#kept = { records: { ...this.#kept.records, archive: records['archive'] ?? [] }, offset }
+    await (this.#toss() ? checkBundle : checkExport)(project, { schemas: this.#schemasById, offset })
   }
 
   async #restore(): Promise<void> {

@@ -17,6 +17,7 @@ export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers)
   // Returns a getter for a property that can change at runtime. If the property is not set, the result is 0, not Kafka's default.
   const createLiveReader = (name: string) => () =>
     Number((layers === undefined ? config.given.get(name) : chosenValue(layers, name)) ?? 0)
+  const readChosenOffsetsMinutes = createLiveReader('offsets.retention.minutes')
   const protocols = listItemsOf(configValue(config, 'group.coordinator.rebalance.protocols'))
   return {
     groups: {
@@ -29,7 +30,7 @@ export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers)
       initialRebalanceDelayMs: readNumber('group.initial.rebalance.delay.ms'),
       groupSizeMax: readNumber('group.max.size'),
       offsetMetadataBytesMax: readNumber('offset.metadata.max.bytes'),
-      offsetsRetentionMs: readNumber('offsets.retention.minutes') * 60_000,
+      offsetsRetentionMs: () => (readChosenOffsetsMinutes() || readNumber('offsets.retention.minutes')) * 60_000,
       offsetsRetentionCheckIntervalMs: readNumber('offsets.retention.check.interval.ms'),
       consumerSessionTimeoutMs: readNumber('group.consumer.session.timeout.ms'),
       consumerHeartbeatIntervalMs: readNumber('group.consumer.heartbeat.interval.ms'),

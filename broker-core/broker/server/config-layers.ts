@@ -9,6 +9,7 @@ import {
 import { configSource, resourceTypes } from '../../kafka/model/config-values.ts'
 import { listTopicConfigs, type TopicConfigDefinition } from '../../kafka/model/topic-configs.ts'
 import type { MetadataImage } from '../controller/image.ts'
+import { withKeptOffsets } from '../controller/kept-offsets.ts'
 import { dynamicConfigs } from '../controller/topic-settings.ts'
 
 /** Where a broker's configs come from. The metadata image has the dynamic ones. */
@@ -25,7 +26,7 @@ function collectSources(broker: BrokerLayers): PropertySources {
     broker: dynamicConfigs(image, resourceTypes.broker, String(broker.nodeId)),
     // The empty resource name stands for all brokers.
     cluster: dynamicConfigs(image, resourceTypes.broker, ''),
-    given: broker.given,
+    given: withKeptOffsets(broker.given, image.configs),
   }
 }
 

@@ -1,4 +1,4 @@
-import { readOnly, type BrokerConfigEntry, type BrokerConfigs } from './broker-configs/entry.ts'
+import { clusterWide, readOnly, type BrokerConfigEntry, type BrokerConfigs } from './broker-configs/entry.ts'
 import { ignoredConfigs } from './broker-configs/ignored.ts'
 import { restrictedConfigs } from './broker-configs/restricted.ts'
 import { securedConfigs, undescribedConfigs } from './broker-configs/secured.ts'
@@ -12,7 +12,7 @@ export type { BrokerConfigEntry } from './broker-configs/entry.ts'
  */
 export const brokerConfigTable: BrokerConfigs = { ...servedConfigs, ...securedConfigs, ...restrictedConfigs, ...ignoredConfigs }
 
-/** The properties that DescribeConfigs leaves out. The three named here are Brokerbench's own: read-only strings without a default. */
+/** The properties that DescribeConfigs leaves out. Those named here are Brokerbench's own. */
 const unlistedConfigs: BrokerConfigs = {
   ...undescribedConfigs,
   // The cluster id for log directories that have not been formatted yet.
@@ -25,6 +25,8 @@ const unlistedConfigs: BrokerConfigs = {
   'brokerbench.log.sync.enable': readOnly('boolean', 'false'),
   // The free disk space below which new records are rejected.
   'brokerbench.log.reserve.bytes': readOnly('long', '0', { min: 0 }),
+  // Whether committed offsets are kept beyond Kafka's default retention.
+  'brokerbench.offsets.keep': clusterWide('string', null),
 }
 
 /** The only properties of a listener that can be set for all brokers at once, as in `listener.name.external.max.connections`. */

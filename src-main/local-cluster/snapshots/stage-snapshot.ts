@@ -5,7 +5,7 @@ import { mkdirSync } from 'node:fs'
 import { refused } from '../../base/failures.ts'
 import { removePath } from '../../base/files/file-operations.ts'
 import { messageOf } from '../../base/process/process-end.ts'
-import { type ClusterShape, keptOffsets } from '../cluster-shape.ts'
+import type { ClusterShape } from '../cluster-shape.ts'
 import { type ClusterFile, type DataDirectory, newIdentity } from '../data/data-directory.ts'
 import { brokersFitFirstFormat as checkFeatureLevels, formatForNewLevels } from '../data/directory-format.ts'
 import { chooseAddedPorts, type IsPortFree } from '../port-choice.ts'
@@ -54,10 +54,7 @@ export async function stageSnapshotFiles(name: string, shape: CurrentShape, env:
     isResetting: false,
     isFormatted: true,
   }
-  if (shape.isTemporary) return restored
-  const hasOffsets = files.some(({ path }) => path.includes('__consumer_offsets-'))
-  const properties = { ...(hasOffsets && { [keptOffsets.name]: keptOffsets.value }), ...restored.properties }
-  return { ...restored, properties, hasUnprotectedRestore: true }
+  return shape.isTemporary ? restored : { ...restored, hasUnprotectedRestore: true }
 }
 
 /** Stages no brokers at all, and returns the `cluster.json` of a new cluster with the same ports and security. */

@@ -2,6 +2,7 @@
 // The stored metadata consists of the `image` (brokers, topics, configs and ACLs) and the KRaft `voters`, unless the quorum is static.
 import { voterSet } from '../../../broker-core/broker/consensus/voter-set.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
+import { keepOffsetsProperty, withKeptOffsets } from '../../../broker-core/broker/controller/kept-offsets.ts'
 import { ownProperties } from '../cluster-shape.ts'
 import { endpointsOf, fixedProperties, type KafkaCluster, type KafkaNode, nodeFiles } from './kafka-nodes.ts'
 import { needsStartError, type SourceCluster } from './source-cluster.ts'
@@ -46,7 +47,11 @@ export function planExport(
       tokenKey: security.tokenKey,
     },
     // The server properties that the user has chosen, as opposed to those that the export sets.
-    chosen: filterServerProperties({ ...source.file.properties, ...options.overrides }, addNote),
+    chosen: withKeptOffsets(
+      filterServerProperties({ ...source.file.properties, ...options.overrides }, addNote),
+      stored.image.configs,
+      'auto',
+    ),
   }
   assertOverridable(cluster, Object.keys(options.overrides))
   const image = { ...stored.image, configs: filterDynamicConfigs(stored.image.configs, addNote) }
@@ -154,8 +159,10 @@ function filterDynamicConfigs(configs: MetadataImage['configs'], addNote: AddNot
   for (const [key, settings] of configs) {
     const { type, name } = parseConfigKey(key)
     if (type === resourceTypes.topic) kept.set(key, dropInvalid(findTopicProblem, settings, `topic ${name}`, addNote))
-    if (type === resourceTypes.broker)
-      kept.set(key, dropInvalid(findDynamicBrokerProblem, settings, name === '' ? 'all brokers' : `broker ${name}`, addNote))
+    if (type !== resourceTypes.broker) continue
+    // Kafka gets this one as `offsets.retention.minutes` in its server properties.
+    const known = new Map([...settings].filter(([property]) => property !== keepOffsetsProperty))
+    kept.set(key, dropInvalid(findDynamicBrokerProblem, known, name === '' ? 'all brokers' : `broker ${name}`, addNote))
   }
   return kept
 }

@@ -11,6 +11,7 @@ import type { Env } from '../../../broker-core/kafka/env/env.ts'
 import { brokerDirectory } from '../cluster-shape.ts'
 import { javaLines, writeClientFiles } from '../security/client-files.ts'
 import { defaultListenerOptions } from '../security/listener-options.ts'
+import { appendSchemas, type RetiredSchemas, withSchemasTopic } from './append-schemas.ts'
 import { type ExportPlan, type KafkaExportOptions, planExport } from './export-plan.ts'
 import { clientFolderName, composeFile, readme } from './export-texts.ts'
 import { kafkaProperties, nodeFiles, nodeName, publishedBootstrap } from './kafka-nodes.ts'
@@ -28,14 +29,24 @@ export interface ExportJob extends KafkaExportOptions {
   readonly from: string
   readonly to: string
   readonly signal: AbortSignal
+  /** Absent if the cluster has no ledger of schema ids. */
+  readonly readRetiredSchemas?: (() => Promise<RetiredSchemas>) | undefined
 }
+
+const retiredNote = 'Schema ids from before a restore or a reset still resolve, through subjects named _retired-id-N.'
 
 /** Writes everything that Apache Kafka needs to run the cluster, or nothing on failure. The files that start it are written last. */
 export const writeExport = (job: ExportJob, env: Env): Promise<ExportPlan> =>
   fillFolder(job.to, async () => {
-    const metadata = await readNewestMetadata(job, env)
+    const stored = await readNewestMetadata(job, env)
+    // Without a topic, no record can use a schema.
+    const retired = stored.image.topicsByName.size === 0 ? undefined : await job.readRetiredSchemas?.()
+    const hasRetired = retired !== undefined && retired.records.length > 0
+    const brokerIds = job.source.members.map(it => it.brokerId)
+    const metadata = hasRetired ? { ...stored, image: withSchemasTopic(stored.image, brokerIds) } : stored
     const interBrokerPassword = randomBytes(18).toString('base64url')
-    const plan = planExport(job.source, metadata, job, interBrokerPassword)
+    const planned = planExport(job.source, metadata, job, interBrokerPassword)
+    const plan = { ...planned, notes: [...planned.notes, ...(retired?.notes ?? []), ...(hasRetired ? [retiredNote] : [])] }
     for (const { nodeId } of plan.nodes) {
       const dataFolder = join(job.to, nodeName(nodeId), nodeFiles.data)
       await copyTree(brokerDirectory(job.from, nodeId), dataFolder, {
@@ -45,6 +56,7 @@ export const writeExport = (job: ExportJob, env: Env): Promise<ExportPlan> =>
       // Every node gets the same metadata, rewritten for its new addresses, instead of a copy of its own log.
       writeMetadata(join(dataFolder, metadataDirectoryName), plan.metadata, env)
     }
+    if (hasRetired) await appendSchemas(job.to, plan.metadata.image, retired, env)
     await writeSettings(job, plan, env)
     await writeFile(join(job.to, 'README.md'), readme(plan))
     // The containers run as the owner of the files. Windows has no user ids.

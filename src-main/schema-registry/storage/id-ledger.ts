@@ -114,6 +114,26 @@ export class IdLedger {
     return found && { ...found, subject, version, isDeleted: false }
   }
 
+  /**
+   * Returns each retired id as a version of its reserved subject, and so too each id that a retired schema references there. Only those
+   * that are referenced are not deleted.
+   */
+  listRetired(state: LiveVersions, isLive: (context: string, id: number) => boolean): StoredVersion[] {
+    const versions = new Map<string, StoredVersion>()
+    const add = (subject: string, isDeleted: boolean): void => {
+      const found = this.findByRetiredSubject(subject, 1, state)
+      const known = versions.get(subject)
+      if (found === undefined || (known !== undefined && (isDeleted || !known.isDeleted))) return
+      versions.set(subject, { ...found, isDeleted })
+      for (const it of found.content.references) add(inContext(it.subject, contextOfSubject(subject)), false)
+    }
+    for (const { subject, id } of this.#entries.values()) {
+      const context = contextOfSubject(subject)
+      if (!isLive(context, id)) add(toRetiredSubject(context, id), true)
+    }
+    return [...versions.values()].sort((a, b) => a.id - b.id)
+  }
+
   /** Call it before any client learns these ids. The topic wins if it disagrees, as a snapshot of an earlier release can. */
   remember(versions: readonly StoredVersion[], state: LiveVersions): void {
     for (const { subject, version, id, content } of versions) {

@@ -9,6 +9,7 @@ import { CopiedSchemas } from './copied-schemas.ts'
 import { sumLeftOut } from './copy-position.ts'
 import { resolveCopyRanges, readRounds } from './copy-source.ts'
 import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf } from './copy-target.ts'
+import { previewKeeping } from '../keep-transferred.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { type CheckedRecords, checkCopiedRecords } from './check-records.ts'
 import { type Coverage, fullCoverage, listGaps, toSentence } from '../../contract/coverage.ts'
@@ -41,6 +42,8 @@ export interface CopyCheck {
   readonly encodeAs?: string
   readonly counts: RecordTally
   readonly warnings: readonly string[]
+  /** What the copy will change so that its records do not expire. */
+  readonly retentionNotes: readonly string[]
   /** The parts of the user's selection that `sourceRanges` does not cover. */
   readonly coverage: Coverage
   /** Notes about the filter. Their counts cover only the records that were read. */
@@ -58,7 +61,8 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
   const keepsPartitions = request.keepPartition && hasAllSelectedPartitions(target, request, partitions)
   const schemas = new CopiedSchemas(context)
   const writeCheck = await openCopyWriteCheck(context)
-  const retainedFromMs = Date.now() - readRetentionMs(target)
+  const keeping = await previewRetention(context, target)
+  const retainedFromMs = keeping.topics.length > 0 ? -Infinity : Date.now() - readRetentionMs(target)
   const counts = new RecordTally(retainedFromMs)
 
   const problems = new Problems(signal)
@@ -96,9 +100,16 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
     problem: problems.first,
     ...formatCheck,
     warnings,
+    retentionNotes: keeping.notes,
     coverage,
     filterNotes,
   }
+}
+
+function previewRetention({ target: { client }, request: { to } }: CopyContext, target: CopyTarget) {
+  if (target.exists) return previewKeeping(client, 'copied', [to.topic])
+  const isLeftToBrokers = target.settings === null || (hasPolicy(target, 'delete') && !('retention.ms' in target.settings))
+  return previewKeeping(client, 'copied', [], isLeftToBrokers ? [to.topic] : [])
 }
 
 async function findRangesToCopy(context: CopyContext): Promise<CopyRanges & { readonly coverage: Coverage }> {

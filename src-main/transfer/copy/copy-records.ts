@@ -97,6 +97,7 @@ class RunningCopy {
     const { warnings, schemas } = check
     const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.describe()])]
     if (check.partitioning !== undefined) notes.push(check.partitioning.note)
+    if (writeState.retentionNote !== undefined) notes.push(writeState.retentionNote)
     // The coverage tells the user which of the selected records could not be read.
     const coverage = toCoverage(check.coverage.gaps, readOutcome.coverage.gaps)
     this.#progress.report({ done: true, notes, coverage, explanation, ...(masker && { masking: masker.summarize().reports[0] }) })

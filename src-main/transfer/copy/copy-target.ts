@@ -1,5 +1,5 @@
 // The target topic of a copy between topics: finds or creates it, and predicts which records it would reject.
-import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { type ConfigValue, describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { createTopics, describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -8,6 +8,7 @@ import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-heade
 import { toClientError } from '../../base/failures.ts'
 import { formatBytes, formatDuration } from '../../shared/text/numbers.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
+import { isPersistentLocalCluster } from '../keep-transferred.ts'
 import type { CopyContext, CopyRequest } from './copy-context.ts'
 
 type Settings = Readonly<Record<string, string>>
@@ -43,7 +44,10 @@ export async function findTarget({ source, target, request, signal }: CopyContex
     }
   }
   const { partitions } = await source.client.topic(request.topic, { signal })
-  const sourceSettings = await readSettings(source.client, request.topic, signal)
+  // On the new topic, a retention that is only the source's default would count as chosen, and the records would not be kept.
+  const omitsDefaultRetention = await isPersistentLocalCluster(target.client)
+  const isRead = ({ name, source }: ConfigValue) => !omitsDefaultRetention || name !== 'retention.ms' || source === 'topic'
+  const sourceSettings = await readSettings(source.client, request.topic, signal, isRead)
   const settings =
     sourceSettings && Object.fromEntries(Object.entries(sourceSettings).filter(([name]) => inheritedSettings.includes(name)))
   // Retention would delete records with such old timestamps right away, so turn it off.
@@ -51,10 +55,15 @@ export async function findTarget({ source, target, request, signal }: CopyContex
   return { exists: false, id: null, partitionCount: partitions.length, settings }
 }
 
-async function readSettings(client: KafkaClient, topic: string, signal: AbortSignal): Promise<Settings | null> {
+async function readSettings(
+  client: KafkaClient,
+  topic: string,
+  signal: AbortSignal,
+  isRead: (config: ConfigValue) => boolean = () => true,
+): Promise<Settings | null> {
   try {
     const configs = await describeTopicConfigs(client, topic, { signal })
-    return Object.fromEntries(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
+    return Object.fromEntries(configs.filter(isRead).flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
   } catch (error) {
     if (error instanceof KafkaClientError && ['TOPIC_AUTHORIZATION_FAILED', 'UNSUPPORTED_VERSION'].includes(error.code))
       return null

@@ -34,7 +34,7 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
     refused: counts.rejected,
     ...(check.encodeAs !== undefined && { encodeAs: check.encodeAs }),
     ...(context.masker && { masking: context.masker.summarize().reports[0] }),
-    warnings: [...warnings, ...check.filterNotes, ...leftOut.map(leftOutText)],
+    warnings: [...warnings, ...check.retentionNotes, ...check.filterNotes, ...leftOut.map(leftOutText)],
     schemas: failure === undefined ? schemas.describe() : [],
     rows: shownRecords.map(sourceRecord => toPreviewRow(context, check, sourceRecord)),
   }

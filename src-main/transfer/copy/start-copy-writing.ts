@@ -9,6 +9,7 @@ import type { CopyPosition } from '../../contract/views/copy.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 import { assertSameCluster } from '../arrived-records.ts'
 import type { ImportedRecord } from '../imported-record.ts'
+import { keepTransferredRecords } from '../keep-transferred.ts'
 import { assertNotRolledBack, listWrittenMarks } from '../log-marks.ts'
 import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitioner.ts'
 import { openWriter, type RecordWriter } from '../record-writer.ts'
@@ -28,6 +29,7 @@ export interface CopyWriteState {
   readonly choosePartition: (record: ImportedRecord) => number
   /** For each target partition, the offset after the last record that is known to be written. */
   readonly targetEnds: number[]
+  readonly retentionNote: string | undefined
 }
 
 /** Returns the position at which writing starts. `interruptedPosition` is undefined for a new copy. Throws if the check found a problem. */
@@ -45,6 +47,8 @@ export async function startCopyWriting(
 
   await check.schemas.register()
   const target = check.target.exists ? check.target : await createTarget(context, check.target)
+  // Before the first record, whose timestamp may already be older than the retention.
+  const retentionNote = await keepTransferredRecords(context.target.client, request.to.topic, 'copied')
   const choices = { keepPartition: check.keepsPartitions, partitioner: check.partitioner }
   const partitionerRules = await rulesOfTopic(context.target.client, request.to.topic, choices, signal)
   const targetEnds = await readTargetEnds(context, partitionerRules.partitionCount)
@@ -62,7 +66,8 @@ export async function startCopyWriting(
     // A copy that masks private data must choose the same pseudonyms when it resumes.
     ...(context.masker && { masking: context.masker.state() }),
   }
-  return { position, writeState: { check, target, writer, choosePartition: newPartitioner(partitionerRules), targetEnds } }
+  const choosePartition = newPartitioner(partitionerRules)
+  return { position, writeState: { check, target, writer, choosePartition, targetEnds, retentionNote } }
 }
 
 /** Rejects resuming if the source or the target is no longer the cluster that the earlier run used. */

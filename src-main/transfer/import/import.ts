@@ -7,7 +7,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { ImportPosition, TransferProgress } from '../../contract/views/transfer.ts'
 import { findEarlierRecords } from './earlier-records.ts'
-import { keepImportedRecords } from './keep-imported.ts'
+import { keepTransferredRecords } from '../keep-transferred.ts'
 import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitioner.ts'
 import { type RecordFile, validateRecords } from './record-file.ts'
 import { openCheckedFile } from './open-record-file.ts'
@@ -125,7 +125,7 @@ async function produceFile(
     partitioner: request.partitioner && rules.partitioner,
   })
   // Before the first record, whose timestamp may already be older than the retention.
-  const retentionNote = await keepImportedRecords(client, topic)
+  const retentionNote = await keepTransferredRecords(client, topic, 'imported')
   if (retentionNote !== undefined)
     reportProgress(() => ({ phase: 'writing', records: 0, scanned: 0, bytes: 0, recordsTotal: total, retentionNote }), {
       isForced: true,

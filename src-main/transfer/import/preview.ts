@@ -14,7 +14,7 @@ import { type ReadRecord, type RecordFile, validateRecords } from './record-file
 import type { KeyVerdict } from '../../records/produce/write-check/topic-keys.ts'
 import { UnchangedIdCheck } from '../copy/unchanged-id-check.ts'
 import { warnOfFilePartitioning } from './file-partitioning.ts'
-import { announceRetentionChange } from './keep-imported.ts'
+import { previewKeeping } from '../keep-transferred.ts'
 import { isBase64Name } from './known-fields.ts'
 import { openCheckedFile, openRecordFile } from './open-record-file.ts'
 import { checkedRecordsMax, summarizeWarnings, toBytes, type WriteCheck } from '../../records/produce/write-check/write-check.ts'
@@ -43,7 +43,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const topics = await findSourceTopics(job)
   const preview = await previewRecords({ ...job, request: { ...request, sourceTopic: topics?.selected } })
   signal.throwIfAborted()
-  const notes = [...(preview.notes ?? []), ...(await announceRetentionChange(client, request.topic))]
+  const notes = [...(preview.notes ?? []), ...(await previewKeeping(client, 'imported', [request.topic])).notes]
   return { ...preview, notes, ...(topics && { topics }) }
 }
 

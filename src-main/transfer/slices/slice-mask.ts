@@ -19,7 +19,7 @@ import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
 import { schemaStore } from '../../connections/registry/schema-store.ts'
 import type { SliceSource, SliceContext } from './slice-source.ts'
 import { buildSchema } from './source-schemas.ts'
-import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
+import { hasStoredSchemas, readStoredRegistry } from './stored-schemas.ts'
 
 /** Reads the slice once to survey it. Throws if a masking rule of the request matches nothing, before any record is written. */
 export async function createSliceMask(
@@ -87,18 +87,17 @@ function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs):
 
 /** Returns what masking needs from the source cluster: its client and its schemas. Without a registry, those are read from `_schemas`. */
 export async function openMaskSource(
-  source: Pick<SliceSource, 'client' | 'registry'>,
+  source: Pick<SliceSource, 'client' | 'registry'> & Partial<Pick<SliceSource, 'directory'>>,
   signal: AbortSignal,
   schemaSources: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
 ): Promise<MaskSource> {
-  // The functions that read the `_schemas` topic need a SliceContext. The source is a cluster, so it has no log directory. Notes for the
-  // user are not needed here, and are discarded.
+  // Notes for the user are not needed here, and are discarded.
   const context = { name: 'the source', directory: null, ...source, signal, note: () => undefined }
-  const usesSchemasTopic = source.registry === null && (await hasSchemasTopic(context))
+  const usesStoredSchemas = source.registry === null && (await hasStoredSchemas(context))
   return {
     client: source.client,
     signal,
-    schemas: usesSchemasTopic ? { ...schemaSources, schemas: createTopicSchemaStore(context) } : schemaSources,
+    schemas: usesStoredSchemas ? { ...schemaSources, schemas: createTopicSchemaStore(context) } : schemaSources,
   }
 }
 

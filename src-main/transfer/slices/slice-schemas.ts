@@ -10,7 +10,7 @@ import { countDataRecords } from './read-topic.ts'
 import { collectSchemaIds, type KeyAndValueUsage, SchemaUsage } from './schema-usage.ts'
 import type { SliceContext } from './slice-source.ts'
 import { indexSchemas } from './source-schemas.ts'
-import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
+import { hasStoredSchemas, readStoredRegistry } from './stored-schemas.ts'
 import { formatList } from '../../shared/text/lists.ts'
 
 export interface SchemaCollector {
@@ -21,16 +21,25 @@ export interface SchemaCollector {
 }
 
 /**
- * Schemas come from the registry, or else from the source's `_schemas` topic. A slice of all topics of a broker's log directory
+ * Schemas come from the registry, or else from what the source has stored. A slice of all topics of a broker's log directory
  * includes every schema in `_schemas`, and not only the used ones.
  */
 export async function createSchemaCollector(context: SliceContext, takesAllTopics: boolean): Promise<SchemaCollector> {
   const { registry, directory } = context
-  const usesSchemasTopic = registry === null && (await hasSchemasTopic(context))
-  if (usesSchemasTopic && takesAllTopics && directory !== null)
-    return { see: () => undefined, fetch: async () => (await readStoredRegistry(context)).all() }
-  const hasRegistry = registry !== null || usesSchemasTopic
+  const usesStoredSchemas = registry === null && (await hasStoredSchemas(context))
+  if (usesStoredSchemas && takesAllTopics && directory !== null) return await collectAllSchemas(context)
+  const hasRegistry = registry !== null || usesStoredSchemas
   return hasRegistry ? collectUsedSchemas(context) : collectForWarning(context)
+}
+
+async function collectAllSchemas(context: SliceContext): Promise<SchemaCollector> {
+  const stored = await readStoredRegistry(context)
+  // The ledger also has the schemas of other snapshots, so only the records can tell which retired ids belong to this one.
+  const used = stored.retired.length === 0 ? undefined : collectUsedSchemas(context)
+  return {
+    see: (topic, batches) => used?.see(topic, batches),
+    fetch: async () => stored.all(((await used?.fetch()) ?? []).map(it => it.id)),
+  }
 }
 
 /** Inspects every batch, and fetches the schemas that the records use. */

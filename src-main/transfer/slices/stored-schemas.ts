@@ -1,5 +1,7 @@
-// Reads the schemas for a slice (a selection of records that is taken from another cluster) from that cluster's `_schemas` topic,
-// without calling its schema registry.
+// The one way to read a cluster's schemas without its registry, for slices and for the export to Kafka. They are in its `_schemas` topic
+// and, for a stored cluster of ours, in its ledger of ids.
+import { existsSync } from 'node:fs'
+import { basename, resolve } from 'node:path'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
@@ -8,6 +10,8 @@ import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import type { SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import { parseRegistryRecord, type StoredVersion } from '../../schema-registry/storage/records.ts'
 import { RegistryState } from '../../schema-registry/storage/registry-state.ts'
+import { IdLedger } from '../../schema-registry/storage/id-ledger.ts'
+import { idLedgerPath } from '../../settings/directories.ts'
 import { contextPrefix } from '../../connections/registry/schema-reader.ts'
 import type { FetchedSchemas } from '../../connections/registry/schemas-by-id.ts'
 import { countDataRecords, readChunks } from './read-topic.ts'
@@ -18,24 +22,48 @@ const readTimeoutMs = 30_000
 /** An id that no schema has. */
 const unknownId = -1
 
-/** Covers only the registry's default schema context: other contexts reuse the same ids, and a slice has one schema per id. */
+/** The methods cover only the default schema context: other contexts reuse the same ids, and a slice has one schema per id. */
 interface StoredRegistry {
-  all(): SlicedSchema[]
+  /** Of the retired ids, this includes only `usedIds` and what they reference. */
+  all(usedIds: readonly number[]): SlicedSchema[]
+  /** The ids that only the ledger has, in every context, as versions of reserved subjects. */
+  readonly retired: readonly StoredVersion[]
   /** Returns the schemas with these keys and those that they reference, and a problem for each key that is not found. */
   named(keys: readonly SchemaKey[]): Pick<FetchedSchemas, 'schemas' | 'problems'>
 }
 
 /** Confluent's registry and Brokerbench's both store their schemas in a topic. */
-export async function hasSchemasTopic({ client, signal }: SliceContext): Promise<boolean> {
+async function hasSchemasTopic({ client, signal }: SliceContext): Promise<boolean> {
   return (await client.refresh([schemasTopic], { signal })).topics.get(schemasTopic)?.error === 'NONE'
 }
 
-/** Rebuilds a registry's state from the source's `_schemas` topic. */
+/** The folder of a snapshot's brokers, or of one broker, within a data directory. */
+const brokersSuffixPattern = /([\\/]snapshots[\\/][0-9a-f]{16}[\\/]brokers)?([\\/]broker-\d+)?$/
+
+function findLedger({ directory }: SliceContext): string | undefined {
+  const path = directory === null ? undefined : idLedgerPath(resolve(directory).replace(brokersSuffixPattern, ''))
+  return path !== undefined && existsSync(path) ? path : undefined
+}
+
+export const hasStoredSchemas = async (context: SliceContext): Promise<boolean> =>
+  findLedger(context) !== undefined || (await hasSchemasTopic(context))
+
+/** Rebuilds the registry's state. Changes no file. */
 export async function readStoredRegistry(context: SliceContext): Promise<StoredRegistry> {
   const { note } = context
-  const state = await replaySchemasTopic(context)
+  const ledgerPath = findLedger(context)
+  const noteUnreadable = () =>
+    note(`${ledgerPath && basename(ledgerPath)} cannot be read, so schemas from before a restore or a reset may be missing.`)
+  const state = new RegistryState(new IdLedger(ledgerPath, noteUnreadable))
+  if (await hasSchemasTopic(context)) await replaySchemasTopic(context, state)
+  const liveSubjects = state.subjects()
+  const liveIds = liveSubjects.filter(it => contextPrefix(it) === '').flatMap(it => state.versionsOf(it).map(({ id }) => id))
+  const retired = state.ledger
+    .listRetired(state, (schemaContext, id) => state.withId(schemaContext, id).length > 0)
+    // An imported bundle may have brought a subject of that name.
+    .map(it => ({ ...it, version: (state.versionsOf(it.subject).at(-1)?.version ?? 0) + 1 }))
+  for (const version of retired) state.apply({ kind: 'version', version })
   const subjects = state.subjects().filter(subject => contextPrefix(subject) === '')
-  if (subjects.length < state.subjects().length) note('Schemas in other contexts than the default one are not in the slice.')
   const versions = subjects.flatMap(subject => state.versionsOf(subject))
   const versionsById = groupedBy(versions, it => it.id)
   // A key is a path of the registry's API: `/schemas/ids/<id>` or `/schemas/guids/<guid>`.
@@ -43,10 +71,16 @@ export async function readStoredRegistry(context: SliceContext): Promise<StoredR
     const [, id, guid] = /^\/schemas\/(?:ids\/(\d+)|guids\/(.+))/.exec(key) ?? []
     return guid === undefined ? Number(id) : (state.withGuid(guid)[0]?.id ?? unknownId)
   }
+  const collect = (ids: readonly number[]): SlicedSchema[] => {
+    if (liveSubjects.some(it => contextPrefix(it) !== ''))
+      note('Schemas in other contexts than the default one are not in the slice.')
+    return collectWithReferences(state, versionsById, ids)
+  }
   return {
-    all: () => collectWithReferences(state, versionsById, [...versionsById.keys()]),
+    retired,
+    all: usedIds => collect([...liveIds, ...usedIds]),
     named: keys => ({
-      schemas: collectWithReferences(state, versionsById, keys.map(resolveId)),
+      schemas: collect(keys.map(resolveId)),
       problems: keys
         .filter(key => !versionsById.has(resolveId(key)))
         .map(key => ({ key, problem: 'it is not there', isMissing: true })),
@@ -54,8 +88,7 @@ export async function readStoredRegistry(context: SliceContext): Promise<StoredR
   }
 }
 
-async function replaySchemasTopic(context: SliceContext): Promise<RegistryState> {
-  const state = new RegistryState()
+async function replaySchemasTopic(context: SliceContext, state: RegistryState): Promise<void> {
   const decoder = new TextDecoder()
   const everything = { topics: null, partitions: null, start: { kind: 'oldest' }, untilMs: null } as const
   for (const topic of await planTopics(context, [schemasTopic], everything))
@@ -71,7 +104,6 @@ async function replaySchemasTopic(context: SliceContext): Promise<RegistryState>
       // True means that reading continues.
       return await Promise.resolve(true)
     })
-  return state
 }
 
 /** Returns the schemas with these ids and all that they reference, directly or not. A schema comes after those that it references. */

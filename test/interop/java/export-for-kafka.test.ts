@@ -7,7 +7,7 @@ import { brokerConfig } from '../../../broker-core/broker/config/broker-config.t
 import { nodeProperties } from '../../../src-main/local-cluster/cluster-shape.ts'
 import { savedSnapshots } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
 import { Admin, Consumer, Producer, propertiesFromFile, ShareConsumer } from '../../../src-main/library/client/index.ts'
-import { runBuilt, readComposeServices } from '../../helpers/clusters/exported-cluster.ts'
+import { runBuilt, readComposeServices, retireSchemaId } from '../../helpers/clusters/exported-cluster.ts'
 import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import { freePortRun } from '../../helpers/system/free-ports.ts'
 import { recordingFolder } from '../../helpers/data/recorded-directories.ts'
@@ -181,6 +181,24 @@ describe.runIf(missing === undefined)('Apache Kafka on an export', { timeout: 60
     await expectSameAndWritable(client, before)
     await command(client, 'topics --create --topic later')
     await expect.poll(() => command(client, 'topics --describe --topic later'), patiently).toContain('PartitionCount: 7')
+    expect(complaint.exec(log())).toBeNull()
+  })
+
+  it.each([true, false])('serves the retired schema ids (the cluster has _schemas: %s)', async hasTopic => {
+    const data = scratchFolder()
+    const ours = await serve(data, '--brokers', '2', '--registry-port', '0', '--topic', 'orders')
+    const registry = /registry=(\S+)/.exec(ours.readyLine)?.[1]
+    const post = { method: 'POST', body: JSON.stringify({ schema: '"string"' }), headers: { 'content-type': 'application/json' } }
+    if (hasTopic) expect((await fetch(`${registry}/subjects/live/versions`, post)).ok).toBe(true)
+    await ours.stop()
+    retireSchemaId(data, 7)
+
+    const log = await composeUp(await exported(data))
+    const client = plainClient(ours.bootstrap)
+    await expect.poll(async () => (await read(client, '_schemas')).at(-1), patiently).toContain('Retired7')
+    const producer = new Producer(settingsOf(client))
+    await producer.send({ topic: '_schemas', key: 'later', value: '{}' }).finally(() => producer.close())
+    await expect.poll(() => command(client, 'topics --describe --under-replicated-partitions'), patiently).toBe('')
     expect(complaint.exec(log())).toBeNull()
   })
 

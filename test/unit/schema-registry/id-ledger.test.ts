@@ -23,6 +23,22 @@ function start(path: string, records: readonly RegistryRecord[] = []) {
   return { ...registry, register }
 }
 
+it('lists the retired ids under reserved subjects, and deletes only those that no schema references', async () => {
+  const path = createPath()
+  const { register } = start(path)
+  await register('money', createRecord('Money'))
+  await register('order', createRecord('Order', 'Money'), { references: [{ name: 'Money', subject: 'money', version: 1 }] })
+  const list = (liveId: number) => new IdLedger(path).listRetired({ version: () => undefined }, (_context, id) => id === liveId)
+  const expected = [
+    { subject: '_retired-id-1', id: 1, isDeleted: false },
+    { subject: '_retired-id-2', id: 2, isDeleted: true, content: { references: [{ subject: '_retired-id-1', version: 1 }] } },
+  ]
+  expect(list(0)).toMatchObject(expected)
+  // Under whichever subject the referenced id lives on.
+  expect(list(1)).toMatchObject(expected)
+  expect(list(2)).toMatchObject([{ id: 1, isDeleted: true }])
+})
+
 it('never gives an id another meaning, whatever is restored or reset', async () => {
   const step = fc.oneof(fc.constantFrom('A', 'B', 'C', 'D', 'E'), fc.constantFrom('save', 'restore', 'reset'))
   for (const steps of fc.sample(fc.array(step, { minLength: 20, maxLength: 30 }), { seed: 1, numRuns: 10 })) {

@@ -17,7 +17,7 @@ export interface GroupSettings {
   /** offset.metadata.max.bytes */
   readonly offsetMetadataBytesMax: number
   /** offsets.retention.minutes, offsets.retention.check.interval.ms */
-  readonly offsetsRetentionMs: number
+  readonly offsetsRetentionMs: () => number
   readonly offsetsRetentionCheckIntervalMs: number
   /** offsets.commit.timeout.ms */
   readonly commitTimeoutMs: number
@@ -80,7 +80,7 @@ export const defaultGroupSettings: GroupSettings = {
   initialRebalanceDelayMs: 3_000,
   groupSizeMax: 2_147_483_647,
   offsetMetadataBytesMax: 4_096,
-  offsetsRetentionMs: 10_080 * 60_000,
+  offsetsRetentionMs: () => 10_080 * 60_000,
   offsetsRetentionCheckIntervalMs: 600_000,
   commitTimeoutMs: 5_000,
   consumerSessionTimeoutMs: 45_000,

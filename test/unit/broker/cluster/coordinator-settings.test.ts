@@ -41,10 +41,10 @@ describe('settings of the coordinators', () => {
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': '50',
     })
     expect(groups).toMatchObject({
-      offsetsRetentionMs: 120_000,
       consumerAssignors: ['range', 'uniform'],
       consumerMigrationPolicy: 'upgrade',
     })
+    expect(groups.offsetsRetentionMs()).toBe(120_000)
     expect(groups.consumerAssignmentIntervalMs()).toBe(2_000)
     expect([groups.hasConsumerProtocol, settingsOf({}).groups.hasConsumerProtocol]).toEqual([false, true])
     expect(transactions.timeoutCheckIntervalMs).toBe(50)

@@ -26,9 +26,10 @@ export function decideExpireOffsets(
   { metadata, settings }: Pick<GroupContext, 'metadata' | 'settings'>,
 ): GroupDecision {
   const facts: GroupFact[] = []
+  const retentionMs = settings.offsetsRetentionMs()
   const shouldRemove = (group: Group, topic: string, stored: StoredOffset): boolean => {
     const isDeleted = stored.topicId !== zeroUuid && metadata.topicById(stored.topicId) === undefined
-    return isDeleted || isExpired(group, topic, stored, nowMs, settings.offsetsRetentionMs)
+    return isDeleted || isExpired(group, topic, stored, nowMs, retentionMs)
   }
   for (const group of state.groups.values()) {
     if (facts.length >= expiredPerRunMax) break

@@ -59,7 +59,7 @@ const stopped = [
 ]
 
 async function loaded(records: typeof running, ageMs = 0): Promise<ShareFixture> {
-  const at = await createShareFixture({ offsetsRetentionMs: retentionMs, offsetsRetentionCheckIntervalMs: retentionMs / 4 })
+  const at = await createShareFixture({ offsetsRetentionMs: () => retentionMs, offsetsRetentionCheckIntervalMs: retentionMs / 4 })
   at.metadata.features.set('streams.version', 1)
   const batches = new FactBatches(at.facts.batchBytesMax)
   for (const record of records) batches.add(record)
