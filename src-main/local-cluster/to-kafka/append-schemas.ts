@@ -81,8 +81,9 @@ export async function appendSchemas(to: string, image: MetadataImage, { records 
     const batch = encodeBatch({ records: [record], baseOffset: baseOffset + index, leaderEpoch }, env)
     appendFileSync(join(folder, segmentFileName(baseOffset, '.log')), batch, { mode })
   }
-  // Kafka rebuilds the indexes of a segment that has none.
-  for (const kind of ['.index', '.timeindex'] as const) await removePath(join(folder, segmentFileName(baseOffset, kind)))
+  // Indexes are sparse, so empty ones are valid. Kafka would log an error for missing ones.
+  for (const kind of ['.index', '.timeindex'] as const)
+    writeFileSync(join(folder, segmentFileName(baseOffset, kind)), '', { mode })
   const epochsPath = join(folder, 'leader-epoch-checkpoint')
   const epochsText = existsSync(epochsPath) ? readFileSync(epochsPath, 'utf8') : ''
   const epochs = (epochsText === '' ? [] : decodeEpochs(epochsText)).filter(it => it.startOffset < baseOffset)

@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import { partitionFiles } from '../../../src-main/log-files/partition-files.ts'
 import { projectFolder } from '../app/serve-process.ts'
@@ -33,7 +34,7 @@ export function readExportedSchemas(folder: string, node = 'kafka-1'): Map<numbe
   const { compression } = nodeEnv()
   const schemas = new Map<number, string>()
   for (const batch of partitionFiles(join(folder, node, 'data', '_schemas-0'), () => undefined).batches(0))
-    for (const { value } of recordsOf(batch, compression)) {
+    for (const { value } of batchIsControl(batch, 0) ? [] : recordsOf(batch, compression)) {
       const { id, schema } = JSON.parse(value === null ? '{}' : Buffer.from(value).toString()) as { id?: number; schema: string }
       if (id !== undefined) schemas.set(id, schema)
     }
