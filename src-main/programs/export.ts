@@ -29,7 +29,7 @@ try {
   const plan = await withStableFiles(dataDirectory, from => {
     const job = { ...options, source: readSourceCluster(dataDirectory), from, to, signal: interruption.signal }
     const env = nodeEnv({ logger: { write: () => undefined } })
-    const readRetired = () => readRetiredSchemas(from, env, job.signal)
+    const readRetired = () => readRetiredSchemas(from, job.signal)
     return writeExport({ ...job, readRetiredSchemas: existsSync(idLedgerPath(dataDirectory)) ? readRetired : undefined }, env)
   })
   const headline = `Exported the cluster to ${to}. Stop Brokerbench if it uses the same ports, and run there: docker compose up -d`

@@ -90,7 +90,7 @@ describe('imports', () => {
   it('a client for a connection is created only where it gets the connection’s write guard', () => {
     const guarded = ['api/workers/sources.ts', 'cli/connection/connect.ts', 'connections/clusters.ts']
     // The first only reads metadata, and the second reads a log directory.
-    const readers = ['connections/test-connection.ts', 'cli/own/slices/slice.ts']
+    const readers = ['connections/test-connection.ts', 'transfer/slices/directory-client.ts']
     const folders = ['api', 'cli', 'connections', 'records', 'sampling', 'transfer'].map(name => `src-main/${name}`)
     const creators = sourceFiles(folders).filter(file => importsOf(file).includes('broker-core/client/connect-cluster.ts'))
     expect(creators.map(file => file.path.replace('src-main/', '')).sort()).toEqual([...guarded, ...readers].sort())

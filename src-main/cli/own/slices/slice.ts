@@ -21,8 +21,6 @@ import type { CommandDecoders } from '../records/command-decoding.ts'
 import { selectDecoding, toDecoderInput } from '../records/selection-options.ts'
 import { listDecodersOfSet, requireTopics } from '../records/topic-set-options.ts'
 import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
-import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
-import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { findDamageOfDirectory, snapshotFolder } from '../../../local-cluster/snapshots/snapshot-check.ts'
 import { CommandCluster } from '../../connection/command-cluster.ts'
 import { openCluster, openWithoutCluster } from '../../connection/open-cluster.ts'
@@ -149,26 +147,18 @@ async function createMask({ given, io }: SliceCommand, source: DecodedSource, ma
   return await createSliceMask(await openMaskSource(source, io.signal, source.decoders.schemas), { masking, secret }, scan)
 }
 
-/** Reads a log directory through an ordinary Kafka client, whose network is replaced by one that responds from the files. */
 async function withDirectory<T>(
   directory: string,
   source: Pick<DecodedSource, 'name' | 'registry' | 'decoders'>,
   use: (source: DecodedSource) => Promise<T>,
 ): Promise<T> {
   // These modules are large and rarely needed, so they are imported on demand.
-  const [{ createDirectoryNetwork }, { directoryEndpoint }, { LogDirectoryError }] = await Promise.all([
-    import('../../../log-files/directory-network.ts'),
-    import('../../../log-files/opened-directory.ts'),
+  const [{ createDirectoryClient }, { LogDirectoryError }] = await Promise.all([
+    import('../../../transfer/slices/directory-client.ts'),
     import('../../../log-files/log-roots.ts'),
   ])
-  const env = nodeEnv({ logger: { write: () => undefined } })
-  const options = {
-    bootstrap: `${directoryEndpoint.host}:${directoryEndpoint.port}`,
-    clientId: 'brokerbench-slice',
-    retries: false,
-  }
   try {
-    const client = createClient(options, { ...env, network: createDirectoryNetwork(directory, env) })
+    const client = createDirectoryClient(directory)
     return await use({ ...source, client, directory }).finally(() => client.close())
   } catch (error) {
     throw error instanceof LogDirectoryError ? new CommandFailure(error.message) : error
