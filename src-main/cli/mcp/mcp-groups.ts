@@ -52,7 +52,9 @@ export const groupLag = tool({
     lag: z.number().nullable(),
     lagKind: z.string(),
     reason: z.string(),
-    partitions: z.array(z.looseObject({ topic: z.string(), partition: z.number(), lag: z.number().nullable() })),
+    partitions: z
+      .array(z.looseObject({ topic: z.string(), partition: z.number(), lag: z.number().nullable() }))
+      .describe('read up to a few seconds before lag and reason, so their sum can differ'),
     rebalances: z.array(z.looseObject({})).describe('oldest first'),
     notChecked: z.array(z.string()),
   },
@@ -60,10 +62,11 @@ export const groupLag = tool({
   async run({ group, rebalances: withRebalances = false }, cluster) {
     const detail = await cluster.call('groups.detail', { group })
     const partitions = listRelevantPartitions(detail)
-    const lag = sumLags(partitions.map(toPartitionLag))
     const readDiagnosis = () => cluster.call('findings.group', { group, waitsForPast: true })
     const sampled = await waitForDiagnosis(readDiagnosis, toShownState(detail), { waitsForCommit: true })
     const { verdict, isUnjudged } = sampled ?? diagnoseGroup({ detail })
+    // The sampler measures the lag again, and the reason quotes its number.
+    const lag = sampled?.lag ?? sumLags(partitions.map(toPartitionLag))
     const rebalances = withRebalances ? await cluster.run('groups.rebalances', { group }, { until: () => true }) : undefined
     const notChecked = [
       ...detail.missing,
