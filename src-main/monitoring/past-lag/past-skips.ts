@@ -17,13 +17,17 @@ const presentMs = 30_000
 /** Kafka Streams deletes these records itself, once it has committed them. */
 const isPurged = (group: string, { topic }: PastLog): boolean => topic.startsWith(`${group}-`) && topic.endsWith('-repartition')
 
+/** KafkaJS commits a negative offset when its own is out of range, so a jump can span a step without an offset. */
+const findPreviousStep = (steps: readonly CommitStep[], index: number): CommitStep | undefined =>
+  steps[steps[index - 1]?.offset === 'none' ? index - 2 : index - 1]
+
 /** Returns the commits with `isSkip` set. */
 export function markSkips(group: string, consumed: ConsumedLog): ConsumedLog {
   const { log, commits } = consumed
   if (isPurged(group, log) || log.startOffset <= 0) return consumed
   const { steps } = commits
   const sizes = steps.map(({ offset, isReset }, index) => {
-    const previous = steps[index - 1]?.offset
+    const previous = findPreviousStep(steps, index)?.offset
     return typeof offset === 'number' && typeof previous === 'number' && !isReset ? offset - previous : 0
   })
   const marked = steps.map((step, index): CommitStep => {
@@ -36,7 +40,8 @@ export function markSkips(group: string, consumed: ConsumedLog): ConsumedLog {
       .filter(it => it > 0)
       .sort((a, b) => a - b)
     const usualSize = neighbors[Math.floor(usualQuantile * neighbors.length)] ?? 0
-    const isSkip = size > jumpFactor * usualSize && mayHaveBeenDeletedBefore(log, steps[index - 1] as CommitStep, step)
+    const isSkip =
+      size > jumpFactor * usualSize && mayHaveBeenDeletedBefore(log, findPreviousStep(steps, index) as CommitStep, step)
     return isSkip ? { ...step, isSkip } : step
   })
   return { log, commits: { ...commits, steps: marked } }
@@ -62,7 +67,7 @@ export const listSkips = (group: string, partitions: readonly ConsumedLog[], per
 const listJumps = ({ log: { topic, partition }, commits: { steps } }: ConsumedLog, period: TimeRange): SkippedRecords[] =>
   steps.flatMap(({ atMs, offset, isSkip }, index) => {
     if (!isSkip || !isInRange(period, atMs)) return []
-    const fromOffset = Number(steps[index - 1]?.offset)
+    const fromOffset = Number(findPreviousStep(steps, index)?.offset)
     return { atMs, topic, partition, fromOffset, recordsMax: Number(offset) - fromOffset }
   })
 

@@ -355,6 +355,16 @@ describe('records that were deleted', () => {
   })
 })
 
+it('finds a skip although the consumer first committed a negative offset, as KafkaJS does', async () => {
+  const model = createModel(produce(), stalled, { startOffset: 400 })
+  const { skips } = await model.rebuild()
+  model.steps = model.steps.map(steps =>
+    steps.flatMap(it => (it.atMs === skips[0]?.atMs ? [{ atMs: it.atMs - 2_000, offset: 'none' as const }, it] : it)),
+  )
+  expect(skips).toHaveLength(1)
+  expect((await model.rebuild()).skips).toEqual(skips)
+})
+
 it('names records that were deleted behind a stopped group, unless the period ended earlier', async () => {
   const model = createModel(produce(), every(5, -58, 200), { startOffset: 640 })
   expect(await model.rebuild()).toMatchObject({ skips: [{ fromOffset: 298, recordsMax: 342, isPending: true }], activity: [] })
