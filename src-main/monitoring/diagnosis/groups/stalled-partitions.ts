@@ -4,6 +4,7 @@
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
+import type { TimeRange } from '../../../contract/views/past-lag.ts'
 import { identifyLibrary } from '../libraries.ts'
 import { findLastMember } from './activity-index.ts'
 import { findHighestLag, findLastCommitMs, sortByHighestLag, type PartitionState } from './partition-state.ts'
@@ -35,6 +36,8 @@ const idleStallThresholdMs = 30_000
 const turnWaitMaxMs = 900_000
 /** A member that has fetched the same records this often keeps seeking back to them. */
 const refetchesMin = 4
+/** No realistic max.poll.interval.ms is below the brokers' minimum session timeout, so a member that leaves sooner was not evicted. */
+const shortestPollIntervalMs = 6_000
 /** A list of positions shows at most this many of them. */
 const formattedPositionsMax = 4
 
@@ -48,9 +51,10 @@ function idleOverdueAfterMs(member: MemberContext): number {
 export function trackStalls(context: GroupDiagnosisContext, presentMembers: readonly MemberContext[]): PartitionState[] {
   const { nowMs, progress } = context
   const overdue = new Set(presentMembers.flatMap(member => findStalledPartitions(context, member)))
-  // If members are replaced before their commit is overdue, their times add up.
-  const stays = listStaysWithoutCommitMs(context)
-  const isLooping = stays.length > 1 && stays.reduce((sum, ms) => sum + ms) >= defaultStallThresholdMs
+  // Members may be replaced before their commit is overdue. The pauses between them count too, because a crash loop backs off.
+  const stays = listStaysWithoutCommit(context)
+  const loopMs = (stays.at(-1)?.toMs ?? 0) - (stays[0]?.fromMs ?? 0)
+  const isLooping = stays.length > 1 && loopMs >= defaultStallThresholdMs
   const mayBeRunning = progress.openStalls.size > 0 && mayStillRun(context)
   const findStalledSinceMs = (partition: PartitionState): number | undefined => {
     const isCaughtUp = partition.waitingRecords === 0 && partition.lag !== null
@@ -99,11 +103,11 @@ function mayStillRun({ cumulativeActivity: activity, name }: GroupDiagnosisConte
 }
 
 /** The times from a join to the next departure, since the group last committed. */
-function listStaysWithoutCommitMs({ progress, rebalances = [] }: GroupDiagnosisContext): number[] {
-  const stays: number[] = []
+function listStaysWithoutCommit({ progress, rebalances = [] }: GroupDiagnosisContext): TimeRange[] {
+  const stays: TimeRange[] = []
   let joinedMs: number | undefined
   for (const { atMs, joined, left } of rebalances.filter(it => it.atMs > progress.uncommittedSinceMs)) {
-    if (left.length > 0 && joinedMs !== undefined) stays.push(atMs - joinedMs)
+    if (left.length > 0 && joinedMs !== undefined) stays.push({ fromMs: joinedMs, toMs: atMs })
     if (left.length > 0) joinedMs = undefined
     if (joined.length > 0) joinedMs = atMs
   }
@@ -226,10 +230,12 @@ function suggestsEvictions(context: GroupDiagnosisContext): boolean {
   const { clientActivity, progress, rebalances = [] } = context
   // Where requests are observed, there is no need to guess.
   if (clientActivity !== undefined) return false
-  const stays = listStaysWithoutCommitMs(context)
+  const stays = listStaysWithoutCommit(context).map(it => it.toMs - it.fromMs)
+  const areLongEnough = stays.reduce((sum, ms) => sum + ms, 0) >= stays.length * shortestPollIntervalMs
   const departuresAfterMs = rebalances.filter(it => it.left.length > 0).map(it => it.atMs - progress.uncommittedSinceMs)
   return (
-    stays.length > 1 || [...stays, ...departuresAfterMs].some(ms => Math.abs(ms - defaultMaxPollIntervalMs) < minStallThresholdMs)
+    (stays.length > 1 && areLongEnough) ||
+    [...stays, ...departuresAfterMs].some(ms => Math.abs(ms - defaultMaxPollIntervalMs) < minStallThresholdMs)
   )
 }
 

@@ -23,6 +23,8 @@ interface Application {
   readonly isPaused?: (second: number) => boolean
   /** The consumer finishes its batch, commits and leaves. */
   readonly isStopped?: (second: number) => boolean
+  /** The consumer leaves without committing. */
+  readonly isDown?: (second: number) => boolean
   readonly restartsAt?: number
 }
 
@@ -44,8 +46,9 @@ class NaiveConsumer {
   tick(second: number): void {
     const { produce, maxPollInterval = 300, commitInterval = 5, isStopped, restartsAt = Infinity } = this.#app
     for (const partition of this.partitions) partition.end += produce(second)
-    if (second - this.#polledAt >= maxPollInterval) this.memberId = null
-    if (second < this.#busyUntil) return
+    const isDown = this.#app.isDown?.(second) === true
+    if (isDown || second - this.#polledAt >= maxPollInterval) this.memberId = null
+    if (isDown || second < this.#busyUntil) return
     const isClosing = isStopped?.(second) === true || (this.#polledAt < restartsAt && second >= restartsAt)
     if (this.memberId === null) {
       for (const partition of this.partitions) partition.position = partition.committed
@@ -181,4 +184,15 @@ it('keeps a stall open across one restart, without suspecting an eviction', () =
   const diagnoses = watch(200, { produce: () => 1, isPaused: second => second >= 30, restartsAt: 100 })
   expectChanges(diagnoses, ['member-stuck', 50])
   expect(diagnoses.at(-1)?.verdict.rest).toMatch(/^No commits for 2 min .* outlasted 2 rebalances\.(?!.*max\.poll)/)
+})
+
+it('reports a crash loop that spends most of its time backing off, until it commits, without suspecting an eviction', () => {
+  const isDown = (second: number) => second >= 30 && second < 360 && second % 12 >= 4
+  const diagnoses = watch(420, { produce: () => 1, recordsPerSecond: 1_000, isDown })
+  expectChanges(diagnoses, ['member-stuck', 205], ['', 365])
+  expect(diagnoses[300]?.verdict.rest).toMatch(/^No commits for 4 min 3\d s(?!.*max\.poll)/)
+})
+
+it('does not take a job that commits during each short run for a crash loop', () => {
+  expectChanges(watch(420, { produce: () => 1, isDown: second => second % 20 >= 8 }))
 })
