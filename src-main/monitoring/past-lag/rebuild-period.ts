@@ -92,10 +92,12 @@ export async function rebuildPeriod(lookup: EndOffsetLookup, request: PeriodRequ
 
 function addJumps(past: GroupPast | undefined, skips: PastLag['skips'], period: TimeRange): PastLag['activity'] {
   const resets = past?.events.filter(it => it.kind === 'reset' && isInRange(period, it.atMs)) ?? []
-  const jumpsMs = new Set([...resets, ...skips.filter(it => !it.isPending)].map(it => it.atMs))
+  const timesMs = [...resets, ...skips.filter(it => !it.isPending)].map(it => it.atMs).sort((a, b) => a - b)
+  // Some clients commit each partition separately, so commits within a second are one jump.
+  const jumpsMs = timesMs.filter((atMs, index) => atMs - (timesMs[index - 1] ?? -Infinity) >= 1_000)
   return [
     ...(past?.activity ?? []).flatMap(({ kind, ...whole }) => intersectPeriods([whole], [period]).map(it => ({ ...it, kind }))),
-    ...[...jumpsMs].map(atMs => ({ fromMs: atMs, toMs: atMs, kind: 'jumped' as const })),
+    ...jumpsMs.map(atMs => ({ fromMs: atMs, toMs: atMs, kind: 'jumped' as const })),
   ].sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs)
 }
 

@@ -365,6 +365,12 @@ it('finds a skip although the consumer first committed a negative offset, as Kaf
   expect((await model.rebuild()).skips).toEqual(skips)
 })
 
+it('shows one jump if its partitions were committed separately', async () => {
+  const model = Object.assign(new TopicModel([produce(), produce()], stalled), { startOffset: 400 })
+  model.steps = model.steps.map((steps, partition) => steps.map(it => ({ ...it, atMs: it.atMs + 5 * partition })))
+  expect(await model.rebuild()).toMatchObject({ skips: { length: 2 }, activity: [{ kind: 'jumped' }] })
+})
+
 it('names records that were deleted behind a stopped group, unless the period ended earlier', async () => {
   const model = createModel(produce(), every(5, -58, 200), { startOffset: 640 })
   expect(await model.rebuild()).toMatchObject({ skips: [{ fromOffset: 298, recordsMax: 342, isPending: true }], activity: [] })
