@@ -20,7 +20,13 @@ export function examineHistory(
   const { estimate } = input.progress
   if (estimate === undefined || pastTotals === undefined) return certain
   const totals = joinTotals(pastTotals, input.totals ?? [], estimate)
-  const whole = examineGroup({ ...input, detail: omitEarlyRates(input.detail, input.progress), progress: estimate, totals })
+  const whole = examineGroup({
+    ...input,
+    detail: omitEarlyRates(input.detail, input.progress),
+    progress: estimate,
+    totals,
+    rebalancesSinceMs: input.progress.startedMs,
+  })
 
   const findEarlier = (draft: Draft) =>
     whole.drafts.find(it => it.id === draft.id && (it.sinceMs ?? Infinity) < (draft.sinceMs ?? Infinity))

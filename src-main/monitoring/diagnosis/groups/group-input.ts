@@ -43,6 +43,8 @@ export interface GroupInput {
   readonly held?: readonly HeldPartition[] | undefined
   /** The group's rebalances, oldest first. */
   readonly rebalances?: readonly Rebalance[] | undefined
+  /** Set if `progress` reaches back further than `rebalances`, which begin at this time. */
+  readonly rebalancesSinceMs?: number | undefined
   /** Whether a record follows this offset, and not only transaction markers and aborted records. Undefined if unknown. */
   readonly hasRecordsFrom?: (partition: TopicPartition & { readonly offset: number }) => boolean | undefined
   /** The offset of that record. Undefined if unknown. */

@@ -193,6 +193,7 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
   const members = context.members.filter(it => ownerIds.has(it.member.memberId))
   // The rebalance that assigned the partitions may have been detected a little after the stall began.
   const rebalances = context.rebalances?.filter(it => it.atMs > sinceMs + minStallThresholdMs) ?? []
+  const countBound = sinceMs < (context.rebalancesSinceMs ?? 0) ? 'at least ' : ''
   // After a rebalance, the current owners may only have inherited the stall.
   const culprit = rebalances.length === 0 ? members[0] : undefined
   const fromMembers = culprit ? ` from ${formatList(members.map(it => it.name))}` : ''
@@ -210,7 +211,7 @@ export function describeStalls(context: GroupDiagnosisContext, stalled: readonly
       evidence: joinSentences(
         `${progress}${fromMembers} for ${start.isSinceBound ? 'at least ' : ''}${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
         culprit && describeLiveness(context, culprit, stalledMs),
-        rebalances.length > 0 && `The stall has outlasted ${plural(rebalances.length, 'rebalance')}.`,
+        rebalances.length > 0 && `The stall has outlasted ${countBound}${plural(rebalances.length, 'rebalance')}.`,
         context.members.length === 0 && 'The group has no members at the moment.',
         isEvictionLikely && 'Members leave without committing, probably because a batch takes longer than max.poll.interval.ms.',
       ),

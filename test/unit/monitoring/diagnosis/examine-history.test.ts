@@ -24,4 +24,8 @@ it('raises no finding for a stall that only the past shows', () => {
     drafts: [],
     diagnosis: { findings: [], unconfirmed: { id: 'member-stuck' } },
   })
+  // Only the rebalances since sampling began are known.
+  const rebalances = [{ atMs: readAt(200).asOfMs, reason: '', joined: [], left: [], membersAfter: 1 }]
+  const { verdict } = examineHistory({ detail: readAt(200), progress, rebalances }, []).diagnosis
+  expect(verdict.rest).toContain('outlasted at least 1 rebalance.')
 })
