@@ -17,9 +17,10 @@ const advice = {
 } as Finding
 
 it.each([
-  [{ upstream: { group: 'enricher', isLinked: true } }, 'Open enricher'],
-  [{}, 'Open payments'],
-])('links a waiting group with %j upstream instead of to a record, and lists its advice', async (link, name) => {
+  [{ upstream: { group: 'enricher', isLinked: true } }, ['Open enricher']],
+  [{ upstream: { group: 'enricher', isLinked: false } }, ['Open payments', 'Open enricher']],
+  [{}, ['Open payments']],
+])('links a waiting group with %j upstream instead of to a record, and lists its advice', async (link, names) => {
   const waiting = { group: 'billing', topic: 'payments', sinceMs: 1, verdict, ...link }
   const nextRecord = { topic: 'payments', partition: 0, offset: 5 }
   await renderComponent(
@@ -33,7 +34,7 @@ it.each([
     />,
     {},
   )
-  expect(screen.getAllByRole('button', { name: /^Open/ }).map(it => it.textContent)).toEqual([name])
+  expect(screen.getAllByRole('button', { name: /^Open/ }).map(it => it.textContent)).toEqual(names)
   expect(screen.getByRole('list', { name: 'Other findings' }).textContent).toContain('[advice]')
 })
 

@@ -160,6 +160,7 @@ function MainAction({ connection, finding, nextRecord }: MainActionProps) {
   )
 }
 
+/** A group that only stopped at the same time may be unrelated, so the silent topic is offered too. */
 function UpstreamLink({
   connection,
   waiting: { topic, upstream },
@@ -167,8 +168,14 @@ function UpstreamLink({
   readonly connection: string
   readonly waiting: WaitingGroup
 }) {
-  const about = upstream === undefined ? ({ kind: 'topic', topic } as const) : ({ kind: 'group', group: upstream.group } as const)
-  return <FindingLink connection={connection} about={about} isButton />
+  return (
+    <>
+      {upstream?.isLinked !== true && <FindingLink connection={connection} about={{ kind: 'topic', topic }} isButton />}
+      {upstream !== undefined && (
+        <FindingLink connection={connection} about={{ kind: 'group', group: upstream.group }} isButton />
+      )}
+    </>
+  )
 }
 
 const OtherFindings = ({ findings }: { readonly findings: readonly Finding[] }) => (

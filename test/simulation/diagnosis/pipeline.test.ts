@@ -1,4 +1,4 @@
-// orders → enricher → payments → billing → invoices → mailer, observed as a remote cluster.
+// orders → enricher → payments → billing → invoices → mailer, observed as a remote cluster. The group newsletter is unrelated.
 import { expect, it } from 'vitest'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -13,6 +13,7 @@ const stages = [
   { group: 'enricher', input: 'orders', output: 'payments' },
   { group: 'billing', input: 'payments', output: 'invoices' },
   { group: 'mailer', input: 'invoices', output: undefined },
+  { group: 'newsletter', input: 'signups', output: undefined },
 ]
 const record = { partition: 0, key: null, value: new Uint8Array(1) }
 const intervalMs = 2_000
@@ -20,6 +21,8 @@ const intervalMs = 2_000
 interface Pipeline {
   /** Groups, and `shop` for the producer of the orders. */
   readonly stopped: Set<string>
+  /** Groups that hang after producing, and so leave their transaction open. */
+  readonly hung: Set<string>
   readonly sleep: (ms: number) => Promise<void>
   readonly nowMs: () => number
   readonly connect: (play: (workbench: WorkbenchInProcess) => Promise<void>) => Promise<void>
@@ -31,6 +34,7 @@ function simulatePipeline(isTransactional: boolean, play: (pipeline: Pipeline) =
     const env = { ...base, clock: cluster.running(1)!.node.env.clock }
     const connect = (clientId: string) => createClient({ bootstrap: cluster.bootstrap, clientId }, env)
     const stopped = new Set<string>()
+    const hung = new Set<string>()
     const shop = connect('shop')
     await createTopics(
       shop,
@@ -39,7 +43,10 @@ function simulatePipeline(isTransactional: boolean, play: (pipeline: Pipeline) =
 
     async function runShop(): Promise<never> {
       const producer = new KafkaProducer({ 'linger.ms': 0 }, shop)
-      for (; ; await sleep(intervalMs)) if (!stopped.has('shop')) await producer.send({ topic: 'orders', ...record })
+      for (; ; await sleep(intervalMs)) {
+        await producer.send({ topic: 'signups', ...record })
+        if (!stopped.has('shop')) await producer.send({ topic: 'orders', ...record })
+      }
     }
 
     async function runStage({ group, input, output }: (typeof stages)[number]): Promise<never> {
@@ -60,13 +67,18 @@ function simulatePipeline(isTransactional: boolean, play: (pipeline: Pipeline) =
         const usesTransaction = isTransactional && output !== undefined
         if (usesTransaction) producer.beginTransaction()
         if (output !== undefined) await Promise.all(records.map(() => producer.send({ topic: output, ...record })))
+        while (hung.has(group)) await sleep(1_000)
         if (usesTransaction) await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata())
         await (usesTransaction ? producer.commitTransaction() : consumer.commitSync(offsets))
       }
     }
 
     const observe: Pipeline['connect'] = work => playWithWorkbench(cluster.bootstrap, env, work)
-    await Promise.race([runShop(), ...stages.map(runStage), play({ stopped, sleep, nowMs: env.clock.nowMs, connect: observe })])
+    await Promise.race([
+      runShop(),
+      ...stages.map(runStage),
+      play({ stopped, hung, sleep, nowMs: env.clock.nowMs, connect: observe }),
+    ])
   })
 }
 
@@ -129,5 +141,29 @@ it('blames no service if the source has stopped, nor one that stopped much later
       expect(waiting).toMatchObject({ topic: 'orders' })
       expect(waiting?.upstream).toBeUndefined()
       expect((await watch(workbench, pipeline, 'billing')).waiting).toBeUndefined()
+    })
+  }))
+
+it('follows a stage that an open transaction has blocked to the service that hangs in it', () =>
+  simulatePipeline(true, pipeline =>
+    pipeline.connect(async workbench => {
+      await pipeline.sleep(50_000)
+      await watch(workbench, pipeline, 'mailer')
+      pipeline.hung.add('enricher')
+      await pipeline.sleep(40_000)
+      expect((await watch(workbench, pipeline, 'billing')).verdict.finding?.id).toBe('held-by-transaction')
+      expect((await watch(workbench, pipeline, 'mailer')).waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
+    }),
+  ))
+
+it('leads to the first stage if the source has stopped, although an unrelated group stopped at the same time', () =>
+  simulatePipeline(true, async pipeline => {
+    await pipeline.sleep(60_000)
+    pipeline.stopped.add('shop').add('newsletter')
+    await pipeline.sleep(60_000)
+    await pipeline.connect(async workbench => {
+      const { verdict, waiting } = await watch(workbench, pipeline, 'mailer')
+      expect(verdict.rest).toContain('newsletter stopped at the same time, but is not known to produce to orders.')
+      expect(waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
     })
   }))

@@ -128,12 +128,15 @@ export class GroupInputs {
     return { coincident: stages.find(it => it.trouble) }
   }
 
-  /** With a `path`, a stage that has no trouble of its own is followed further. */
+  /** With a `path`, a stage that has no trouble of its own is followed further, and so is one that its producer's transaction has blocked. */
   async #examineStage(group: string, path: readonly string[] | undefined): Promise<Stage> {
     const diagnosis = await this.#sources.diagnose(group)
     const trouble = diagnosis === null ? undefined : describeTrouble(group, diagnosis)
-    const isFollowed = trouble === undefined && path !== undefined && path.length < stagesMax
-    return { group, trouble, wait: isFollowed ? await this.#judge([...path, group]) : undefined }
+    const isBlocked = diagnosis?.verdict.finding?.id === 'held-by-transaction'
+    const isFollowed = (trouble === undefined || isBlocked) && path !== undefined && path.length < stagesMax
+    const wait = isFollowed ? await this.#judge([...path, group]) : undefined
+    const isVictim = trouble === undefined || (wait !== undefined && hasLinkedTrouble(wait))
+    return isVictim ? { group, trouble: undefined, wait } : { group, trouble, wait: undefined }
   }
 }
 

@@ -71,8 +71,10 @@ function describeUpstream({ silence: { topic }, producer, coincident }: InputWai
   return [`${group} produces to ${topic}, and is waiting for ${wait.silence.topic}.`, ...describeUpstream(wait)]
 }
 
+/** A linked stage takes precedence over a coincidence further upstream, which must not lead the user away from the pipeline. */
 function findUpstream({ producer, coincident }: InputWait): Pick<WaitingGroup, 'upstream'> {
   if (coincident !== undefined) return { upstream: { group: coincident.group, isLinked: false } }
   if (producer === undefined) return {}
-  return { upstream: (producer.wait && findUpstream(producer.wait).upstream) ?? { group: producer.group, isLinked: true } }
+  const further = producer.wait && findUpstream(producer.wait).upstream
+  return { upstream: further?.isLinked ? further : { group: producer.group, isLinked: true } }
 }
