@@ -5,6 +5,7 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { GroupDiagnosis } from '../../../src-main/contract/views/findings.ts'
+import { hourMs } from '../../../src-main/shared/time/time-units.ts'
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 import { playWithWorkbench, waitForRealWork } from '../../helpers/simulation/simulated-workbench.ts'
@@ -23,6 +24,8 @@ interface Pipeline {
   readonly stopped: Set<string>
   /** Groups that hang after producing, and so leave their transaction open. */
   readonly hung: Set<string>
+  /** Starts groups that consume a topic without records. */
+  readonly addIdleGroups: (count: number) => Promise<void>
   readonly sleep: (ms: number) => Promise<void>
   readonly nowMs: () => number
   readonly connect: (play: (workbench: WorkbenchInProcess) => Promise<void>) => Promise<void>
@@ -73,11 +76,20 @@ function simulatePipeline(isTransactional: boolean, play: (pipeline: Pipeline) =
       }
     }
 
+    async function addIdleGroups(count: number): Promise<void> {
+      await createTopics(shop, [{ name: 'archive', partitions: 1 }])
+      for (let index = 0; index < count; index++) {
+        const consumer = new KafkaConsumer({ 'group.id': `archive-${index}`, 'fetch.max.wait.ms': 20_000 }, connect('archive'))
+        consumer.subscribe(['archive'])
+        void consumer.poll(hourMs).catch(() => {})
+      }
+    }
+
     const observe: Pipeline['connect'] = work => playWithWorkbench(cluster.bootstrap, env, work)
     await Promise.race([
       runShop(),
       ...stages.map(runStage),
-      play({ stopped, hung, sleep, nowMs: env.clock.nowMs, connect: observe }),
+      play({ stopped, hung, addIdleGroups, sleep, nowMs: env.clock.nowMs, connect: observe }),
     ])
   })
 }
@@ -165,5 +177,17 @@ it('leads to the first stage if the source has stopped, although an unrelated gr
       const { verdict, waiting } = await watch(workbench, pipeline, 'mailer')
       expect(verdict.rest).toContain('newsletter stopped at the same time, but is not known to produce to orders.')
       expect(waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
+    })
+  }))
+
+it('finds the link of a waiting stage among many idle groups', () =>
+  simulatePipeline(true, async pipeline => {
+    await pipeline.sleep(60_000)
+    pipeline.stopped.add('enricher')
+    await pipeline.sleep(40_000)
+    await pipeline.addIdleGroups(20)
+    await pipeline.sleep(10_000)
+    await pipeline.connect(async workbench => {
+      expect((await watch(workbench, pipeline, 'mailer')).waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
     })
   }))

@@ -117,8 +117,12 @@ export class GroupInputs {
     const activity = await readActivity()
     const observed = activity === undefined ? [] : listObservedProducers(activity, silence).filter(it => !path.includes(it))
     const starved = others.filter(it => it.state !== 'Empty' && it.topics.some(topic => this.#silences.mayBeSilent(topic)))
-    const candidates = [...new Set([...stopped, ...starved].map(it => it.group))].slice(0, candidatesMax)
-    const linked = observed.length > 0 ? observed : await selectTransactionalProducers(monitor, silence, candidates)
+    const listCandidates = async () => {
+      const isCrowded = stopped.length + starved.length > candidatesMax
+      const ranked = isCrowded ? await this.#sortBySilence(starved.slice(0, listedGroupsMax), silence) : starved
+      return [...new Set([...stopped, ...ranked].map(it => it.group))].slice(0, candidatesMax)
+    }
+    const linked = observed.length > 0 ? observed : await selectTransactionalProducers(monitor, silence, listCandidates)
     const producers = await mapConcurrently(linked.slice(0, concurrency), concurrency, it => this.#examineStage(it, path))
     const producer = producers.find(it => it.trouble) ?? producers.find(it => it.wait) ?? producers[0]
     if (producer !== undefined || !isUnusual) return { producer }
@@ -126,6 +130,16 @@ export class GroupInputs {
     const sameTime = stopped.filter(it => it.distanceMs <= sameTimeMs).slice(0, concurrency)
     const stages = await mapConcurrently(sameTime, concurrency, it => this.#examineStage(it.group, undefined))
     return { coincident: stages.find(it => it.trouble) }
+  }
+
+  /** Puts first the groups whose input fell silent closest to `silence`, so that idle groups don't crowd out its producer. */
+  async #sortBySilence(groups: readonly ListedSampledGroup[], { sinceMs }: Silence): Promise<ListedSampledGroup[]> {
+    const measured = await mapConcurrently(groups, concurrency, async group => {
+      const topics = group.topics.filter(it => this.#silences.mayBeSilent(it)).slice(0, topicsPerGroupMax)
+      const found = await mapConcurrently(topics, 1, it => this.#silences.find(it))
+      return { group, distanceMs: Math.min(hourMs, ...found.map(it => Math.abs((it?.silence.sinceMs ?? Infinity) - sinceMs))) }
+    })
+    return measured.sort((one, other) => one.distanceMs - other.distanceMs).map(it => it.group)
   }
 
   /** With a `path`, a stage that has no trouble of its own is followed further, and so is one that its producer's transaction has blocked. */

@@ -32,9 +32,8 @@ const getKnown = oncePer((_silence: Silence): KnownTransactions => ({ byGroup: n
 export async function selectTransactionalProducers(
   monitor: ConnectionMonitor,
   silence: Silence,
-  groups: readonly string[],
+  listCandidates: () => Promise<readonly string[]>,
 ): Promise<string[]> {
-  if (groups.length === 0) return []
   const known = getKnown(silence)
   known.producerIds ??= listProducerIds(monitor, silence).catch(() => new Set())
   const producerIds = await known.producerIds
@@ -46,6 +45,7 @@ export async function selectTransactionalProducers(
     const request = { ...range, group, bytesMax: null, signal: monitor.sampler.stopped }
     return hasProducer(await readRecentChunks(monitor, request, hasProducer).catch(() => []))
   }
+  const groups = await listCandidates()
   const results = await mapConcurrently(groups, concurrency, group => {
     if (!known.byGroup.has(group)) known.byGroup.set(group, isLinked(group))
     return known.byGroup.get(group) as Promise<boolean>
