@@ -7,7 +7,6 @@ import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { diagnoseGroups, type DiagnosisSources, listGroupsWithFindings, listWaitingGroups } from './group-diagnoses.ts'
-import { formatVerdict } from '../group-diagnosis.ts'
 import { findWatchingApp, openGroupSource } from './group-source.ts'
 import { flag, type Option, text, typedInteger } from '../../shell/options.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
@@ -15,7 +14,7 @@ import { formatLag } from '../../../shared/wording/lag-text.ts'
 import { knownRecords, type Lag } from '../../../contract/lag.ts'
 import { parseDurationMs } from '../../../shared/text/amounts.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { explainedGroupsMax, formatLagReasons, selectGroupsToExplain } from './lag-reasons.ts'
+import { explainedGroupsMax, formatLagReasons, selectGroupsToExplain, withWaitingGroups } from './lag-reasons.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { historyOptions, printHistory } from './print-history.ts'
 import { fetchGroupTopicLags, type GroupTopicLag } from './topic-lags.ts'
@@ -127,8 +126,7 @@ async function refresh({ given, io }: Context, session: Session): Promise<readon
   await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
   if (isFirstRefresh) reportRemovedRecords(rows, io)
   const waiting = await listWaitingGroups(rows, given.group.length > 0, sources)
-  const unexplained = waiting.filter(({ group }) => !reasons.some(it => it.startsWith(`${group}: `)))
-  for (const reason of [...reasons, ...unexplained.map(it => `${it.group}: ${formatVerdict(it.verdict)}`)]) io.printError(reason)
+  for (const reason of withWaitingGroups(reasons, waiting)) io.printError(reason)
   for (const line of await describeFetchLags(runningApp, given.group)) io.printError(line)
   return rows
 }
