@@ -5,7 +5,6 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { GroupDiagnosis } from '../../../src-main/contract/views/findings.ts'
-import { hourMs } from '../../../src-main/shared/time/time-units.ts'
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 import { playWithWorkbench, waitForRealWork } from '../../helpers/simulation/simulated-workbench.ts'
@@ -78,11 +77,13 @@ function simulatePipeline(isTransactional: boolean, play: (pipeline: Pipeline) =
 
     async function addIdleGroups(count: number): Promise<void> {
       await createTopics(shop, [{ name: 'archive', partitions: 1 }])
-      for (let index = 0; index < count; index++) {
-        const consumer = new KafkaConsumer({ 'group.id': `archive-${index}`, 'fetch.max.wait.ms': 20_000 }, connect('archive'))
+      const join = async (group: string) => {
+        const consumer = new KafkaConsumer({ 'group.id': group, 'enable.auto.commit': false }, connect(group))
         consumer.subscribe(['archive'])
-        void consumer.poll(hourMs).catch(() => {})
+        while (consumer.assignment().length === 0) await consumer.poll(1_000)
+        await consumer.commitSync([{ topic: 'archive', partition: 0, offset: 0 }])
       }
+      await Promise.all(Array.from({ length: count }, (_, index) => join(`archive-${index}`)))
     }
 
     const observe: Pipeline['connect'] = work => playWithWorkbench(cluster.bootstrap, env, work)
@@ -185,7 +186,7 @@ it('finds the link of a waiting stage among many idle groups', () =>
     await pipeline.sleep(60_000)
     pipeline.stopped.add('enricher')
     await pipeline.sleep(40_000)
-    await pipeline.addIdleGroups(20)
+    await pipeline.addIdleGroups(24)
     await pipeline.sleep(10_000)
     await pipeline.connect(async workbench => {
       expect((await watch(workbench, pipeline, 'mailer')).waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
