@@ -2,7 +2,7 @@
 // merges the explanations that are alike into one line, such as "billing and 4 similar groups (choose one with --group): …".
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { isCaughtUp, knownRecords, type Lag, sumLags } from '../../../contract/lag.ts'
-import type { GroupDiagnosis, Verdict, WaitingGroup } from '../../../contract/views/findings.ts'
+import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { formatVerdict } from '../group-diagnosis.ts'
 
@@ -60,12 +60,6 @@ export function formatLagReasons(diagnosesByGroup: ReadonlyMap<string, GroupDiag
     .map(it => `${it.group}: ${formatVerdict(it.verdict)}`)
   return [...ownLines, ...summaryLines]
 }
-
-/** A waiting group's verdict replaces its line, which may say "keeping up" if its input had not been judged yet. */
-export const withWaitingGroups = (reasons: readonly string[], waiting: readonly WaitingGroup[]): string[] => [
-  ...reasons.filter(reason => !waiting.some(it => reason.startsWith(`${it.group}: `))),
-  ...waiting.map(it => `${it.group}: ${formatVerdict(it.verdict)}`),
-]
 
 /**
  * Returns the kind of a verdict: the id of its finding, or else its main sentence without the numbers. Sentences that differ only in a lag

@@ -7,14 +7,15 @@ import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { diagnoseGroups, type DiagnosisSources, listGroupsWithFindings, listWaitingGroups } from './group-diagnoses.ts'
+import { formatVerdict } from '../group-diagnosis.ts'
 import { findWatchingApp, openGroupSource } from './group-source.ts'
 import { flag, type Option, text, typedInteger } from '../../shell/options.ts'
-import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { GroupDiagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
 import { formatLag } from '../../../shared/wording/lag-text.ts'
 import { knownRecords, type Lag } from '../../../contract/lag.ts'
 import { parseDurationMs } from '../../../shared/text/amounts.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { explainedGroupsMax, formatLagReasons, selectGroupsToExplain, withWaitingGroups } from './lag-reasons.ts'
+import { explainedGroupsMax, formatLagReasons, selectGroupsToExplain } from './lag-reasons.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { historyOptions, printHistory } from './print-history.ts'
 import { fetchGroupTopicLags, type GroupTopicLag } from './topic-lags.ts'
@@ -122,16 +123,22 @@ async function refresh({ given, io }: Context, session: Session): Promise<readon
       groups.map(it => ({ ...it, asOfMs: fetchedAtMs })),
       sources,
     )
-  const { rows, reasons } = await explainLags(fetchedRows, await listGroupsWithFindings(runningApp), diagnose, similarMax)
+  const listWaiting = () => listWaitingGroups(fetchedRows, given.group.length > 0, sources)
+  const groupsWithFindings = await listGroupsWithFindings(runningApp)
+  const { rows, reasons } = await explainLags(fetchedRows, groupsWithFindings, diagnose, { similarMax, listWaiting })
   await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
   if (isFirstRefresh) reportRemovedRecords(rows, io)
-  const waiting = await listWaitingGroups(rows, given.group.length > 0, sources)
-  for (const reason of withWaitingGroups(reasons, waiting)) io.printError(reason)
+  for (const reason of reasons) io.printError(reason)
   for (const line of await describeFetchLags(runningApp, given.group)) io.printError(line)
   return rows
 }
 
 type Diagnose = (groups: readonly Pick<GroupTopicLag, 'group' | 'lag'>[]) => Promise<ReadonlyMap<string, GroupDiagnosis>>
+
+interface ExplainOptions {
+  readonly similarMax?: number
+  readonly listWaiting?: () => Promise<readonly WaitingGroup[]>
+}
 
 /**
  * Diagnoses the groups that need an explanation, and returns the lines to print (`reasons`).
@@ -142,7 +149,7 @@ export async function explainLags(
   rows: readonly GroupTopicLag[],
   groupsWithFindings: ReadonlySet<string>,
   diagnose: Diagnose,
-  similarMax: number = similarReasonsMax,
+  { similarMax = similarReasonsMax, listWaiting }: ExplainOptions = {},
 ): Promise<{ readonly rows: readonly GroupTopicLag[]; readonly reasons: readonly string[] }> {
   const { selectedGroups, skippedCount } = selectGroupsToExplain(rows, groupsWithFindings)
   const diagnoses = await diagnose(selectedGroups)
@@ -152,7 +159,13 @@ export async function explainLags(
   })
   const diagnosesByGroup = new Map(inRowOrder)
   const diagnosedLags = new Map([...diagnosesByGroup].map(([group, diagnosis]) => [group, indexTopicLags(diagnosis)]))
-  const reasons = formatLagReasons(diagnosesByGroup, similarMax)
+  // A waiting group's diagnosis may say "keeping up", if its input had not been judged yet.
+  const waiting = (await listWaiting?.()) ?? []
+  for (const { group } of waiting) diagnosesByGroup.delete(group)
+  const reasons = [
+    ...formatLagReasons(diagnosesByGroup, similarMax),
+    ...waiting.map(it => `${it.group}: ${formatVerdict(it.verdict)}`),
+  ]
   if (skippedCount > 0) reasons.push(`not explained: ${plural(skippedCount, 'group')} with less lag; choose one with --group`)
   return {
     rows: rows.map(it => ({ ...it, lag: diagnosedLags.get(it.group)?.get(it.topic) ?? it.lag })),

@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest'
 import { type DiagnosisSources, listWaitingGroups } from '../../../../src-main/cli/own/lag/group-diagnoses.ts'
-import { withWaitingGroups } from '../../../../src-main/cli/own/lag/lag-reasons.ts'
-import type { GroupTopicLag } from '../../../../src-main/cli/own/lag/topic-lags.ts'
 import { explainLags } from '../../../../src-main/cli/own/lag/lag.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
 import type { GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
@@ -45,11 +43,8 @@ it('gives each listed group that is waiting one line, with that verdict', async 
   const verdict = { tone: 'info', main: 'Waiting.', rest: 'Upstream.', finding: null }
   const call = async () => ['billing', 'mailer', 'unlisted'].map(group => ({ group, verdict }))
   const sources = { source: {}, runningApp: { call } } as unknown as DiagnosisSources
-  const rows = ['billing', 'enricher', 'mailer'].map(group => ({ group }) as GroupTopicLag)
-  const waiting = await listWaitingGroups(rows, false, sources)
-  expect(withWaitingGroups(['billing: Keeping up.', 'enricher: Stuck.'], waiting)).toEqual([
-    'enricher: Stuck.',
-    'billing: Waiting. Upstream.',
-    'mailer: Waiting. Upstream.',
-  ])
+  const rows = ['billing', 'enricher', 'mailer'].map(group => ({ group, topic: 't', lag: toLag(1), partitions: 1 }))
+  const listWaiting = () => listWaitingGroups(rows, false, sources)
+  const { reasons } = await explainLags(rows, new Set(), diagnoseAlike, { similarMax: 1, listWaiting })
+  expect(reasons).toEqual([expect.stringMatching(/^enricher: /), 'billing: Waiting. Upstream.', 'mailer: Waiting. Upstream.'])
 })
