@@ -166,3 +166,17 @@ it.each([
   act(() => leave(box))
   expect(JSON.stringify(useTabStates.getState())).toContain('paid late')
 })
+
+it('keeps a row until a click right after typing has ended, and then follows the text', async () => {
+  const { bridge } = await openSearch()
+  bridge.emit('records.scan', hit(2))
+  const cell = await findKey(2)
+  const box = typeAtOnce(' nowhere')
+  fireEvent.mouseDown(cell)
+  act(() => box.blur())
+  expect(JSON.stringify(useTabStates.getState())).not.toContain('paid nowhere')
+  fireEvent.mouseUp(cell)
+  fireEvent.click(cell)
+  await waitFor(() => expect(bridge.inputs('records.detail').at(-1)).toMatchObject({ offset: 2 }))
+  await waitFor(() => expect(JSON.stringify(useTabStates.getState())).toContain('paid nowhere'))
+})

@@ -40,7 +40,7 @@ interface SearchFieldProps {
 export function SearchField({ messages, followDraft, onArrowDown }: SearchFieldProps) {
   const { context, searching, loadedRows } = messages
   const { search, submit } = searching
-  const { draft, type, apply, flush } = useTypedDraft(searching, followDraft)
+  const { draft, type, apply, flush, onBlur } = useTypedDraft(searching, followDraft)
   const latest = useLatestValue({ onArrowDown, submit })
   const moveToRows = () => {
     // The rows must be those of the typed text.
@@ -62,7 +62,7 @@ export function SearchField({ messages, followDraft, onArrowDown }: SearchFieldP
       value={draft}
       onChange={apply}
       onType={type}
-      onBlur={flush}
+      onBlur={onBlur}
       onSubmit={() => submit(draft)}
       onClear={() => apply({ ...draft, text: '' })}
       onArrowDown={moveToRows}

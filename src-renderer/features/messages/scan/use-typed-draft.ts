@@ -1,6 +1,6 @@
 // A change of the list's state renders the whole view. So typed text first goes only to the search box, and the list follows at a pause,
 // in a transition that the next key cancels.
-import { startTransition, useCallback, useEffect, useLayoutEffect, useMemo, useState } from 'react'
+import { startTransition, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import type { QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import type { ListProps, ListState } from '../reading/list-state.ts'
@@ -40,6 +40,8 @@ interface TypedDraft {
   readonly apply: (draft: QueryDraft) => void
   /** Lets the list follow without waiting for a pause. */
   readonly flush: () => void
+  /** Like `flush`, but a click on the list ends first. */
+  readonly onBlur: () => void
 }
 
 export function useTypedDraft({ search, setSearch }: Searching, follow: FollowDraft): TypedDraft {
@@ -51,11 +53,27 @@ export function useTypedDraft({ search, setSearch }: Searching, follow: FollowDr
   const flush = useCallback(() => {
     if (latest.current.pending !== null) latest.current.apply(latest.current.pending)
   }, [latest])
+  const isPressingList = useRef(false)
   useEffect(() => {
     if (pending === null) return undefined
     const timer = setTimeout(() => follow(pending), typingPauseMs)
-    return () => clearTimeout(timer)
-  }, [pending, follow])
+    // The browser drops a click whose row or cell is replaced between press and release, so the list follows after the click.
+    const holdList = ({ target }: MouseEvent) => {
+      if (!(target instanceof Element) || target.closest('[role=grid]') === null) return
+      clearTimeout(timer)
+      follow(null)
+      isPressingList.current = true
+      afterClick(() => {
+        isPressingList.current = false
+        flush()
+      })
+    }
+    window.addEventListener('mousedown', holdList, true)
+    return () => {
+      clearTimeout(timer)
+      window.removeEventListener('mousedown', holdList, true)
+    }
+  }, [pending, follow, flush])
   // Back must restore the text, even if the user has left the page before a pause.
   useEffect(() => flush, [flush])
   const type = (next: QueryDraft) => {
@@ -64,7 +82,15 @@ export function useTypedDraft({ search, setSearch }: Searching, follow: FollowDr
     follow(null)
     setPending(next)
   }
-  return { draft, type, apply, flush }
+  const onBlur = () => {
+    if (!isPressingList.current) flush()
+  }
+  return { draft, type, apply, flush, onBlur }
+}
+
+/** Waits for the release instead of the click, because a drag or a right-click ends without one. */
+function afterClick(run: () => void): void {
+  window.addEventListener('mouseup', () => setTimeout(run), { once: true, capture: true })
 }
 
 function differsByOneCharacter(one: string, other: string): boolean {
