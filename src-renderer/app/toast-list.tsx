@@ -1,6 +1,6 @@
 // Shows toasts, the short messages that appear on top of the page. A toast about a problem of the local cluster has a `cause`, which
 // names a finding of the diagnosis. Such a toast links to the page with the fix, and closes when the finding has disappeared.
-import { useEffect, type CSSProperties } from 'react'
+import { useEffect, useState, type CSSProperties } from 'react'
 import { X } from 'lucide-react'
 import type { Notice } from '../../src-main/contract/views/app.ts'
 import { useDiagnosisStream, useHasNoController } from '../common/monitoring/diagnosis.ts'
@@ -8,6 +8,7 @@ import { pageOf, type PageKind } from '../navigation/pages.ts'
 import { openPage, useActiveRoute } from '../navigation/tabs.ts'
 import { Button, IconButton } from '../widgets/controls/button.tsx'
 import { closeToast, showToast, useToasts, type Toast } from '../widgets/dialogs/toasts.ts'
+import { useNow } from '../widgets/display/states.tsx'
 import styles from './app.module.css'
 import { useCurrentConnection } from './current-connection.ts'
 import { texts } from './texts.ts'
@@ -30,10 +31,6 @@ export function showNotice({ level, title, detail, cause, atMs }: Notice): void 
 export function Toasts() {
   const toasts = useToasts(state => state.toasts)
   const route = useActiveRoute()
-  // The diagnosis is only streamed while a toast has a cause.
-  useDiagnosisStream(toasts.some(it => it.cause !== undefined) ? 'local' : null, groupFindingsMax, diagnosis => {
-    for (const { id, cause } of toasts) if (cause !== undefined && isResolved(cause, cause.atMs, diagnosis)) closeToast(id)
-  })
   // While there is no controller, a banner above every page says so.
   const hasNoControllerBanner = useHasNoController(useCurrentConnection())
   // Hide a toast where the page already shows the same problem, since it would only cover the button that fixes it.
@@ -44,6 +41,7 @@ export function Toasts() {
   }
   return (
     <div className={styles.toasts} aria-live="polite">
+      {toasts.some(it => it.cause !== undefined) && <CloseResolved toasts={toasts} />}
       {toasts
         .filter(it => !isShownElsewhere(it))
         .map(toast => (
@@ -51,6 +49,19 @@ export function Toasts() {
         ))}
     </div>
   )
+}
+
+/** Only changes of the diagnosis are sent, so the last one is still current when a grace period ends. */
+function CloseResolved({ toasts }: { readonly toasts: readonly Toast[] }) {
+  const [findings, setFindings] = useState<Diagnosis['findings']>()
+  useDiagnosisStream('local', groupFindingsMax, diagnosis => setFindings(diagnosis.findings))
+  const asOfMs = useNow(1_000)
+  useEffect(() => {
+    if (findings === undefined) return
+    for (const { id, cause } of toasts)
+      if (cause !== undefined && isResolved(cause, cause.atMs, { asOfMs, findings })) closeToast(id)
+  }, [toasts, findings, asOfMs])
+  return null
 }
 
 function OneToast({ toast }: { readonly toast: Toast }) {
