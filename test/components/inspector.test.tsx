@@ -1,7 +1,10 @@
 import { screen, waitFor } from '@testing-library/react'
-import { expect, it, vi } from 'vitest'
+import { useState } from 'react'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { DecodedPart, RecordDetail } from '../../src-main/contract/views/records.ts'
 import { Inspector } from '../../src-renderer/features/inspector/inspector.tsx'
+import * as partView from '../../src-renderer/features/inspector/part-view.tsx'
+import * as tabControls from '../../src-renderer/widgets/controls/tabs.tsx'
 import { expectAccessible } from './harness/accessibility.ts'
 import { neverRespond } from './harness/fake-bridge.ts'
 import { renderComponent } from './harness/render.tsx'
@@ -157,4 +160,38 @@ it('finds a field of the tree in all topics, with all its digits', async () => {
   await user.keyboard('{ArrowDown}{Enter}')
   await user.click(await screen.findByRole('menuitem', { name: 'Find in all topics' }))
   expect(findActiveRoute()).toMatchObject({ shown: { query: '9007199254740993' } })
+})
+
+function SteppingInspector() {
+  const [offset, setOffset] = useState(0)
+  const record = { partition: 0, offset }
+  return (
+    <Inspector
+      connection="local"
+      topic="parts"
+      record={record}
+      onClose={() => undefined}
+      onStep={step => setOffset(offset + step)}
+    />
+  )
+}
+
+it('renders the value of the next record once, and the bar not at all', async () => {
+  const { user } = await renderComponent(<SteppingInspector />, {
+    'records.detail': ({ offset }) => ({ ...buildDetail({ ...json, text: `"record ${offset}"` }), offset }),
+    'applications.ofRecord': neverRespond,
+    'schemas.watch': [],
+    'decoders.watch': [],
+  })
+  const step = async (offset: number) => {
+    await user.click(screen.getByRole('button', { name: 'Record below' }))
+    await screen.findByText(`"record ${offset}"`)
+  }
+  await step(1)
+  const valueRenders = vi.spyOn(partView, 'PartView')
+  const barRenders = vi.spyOn(tabControls, 'SubTabs')
+  onTestFinished(() => void vi.restoreAllMocks())
+  await step(2)
+  expect(valueRenders).toHaveBeenCalledOnce()
+  expect(barRenders).not.toHaveBeenCalled()
 })

@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { memo, useState } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
 import type { RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -13,7 +13,13 @@ import { PageLink } from '../../navigation/page-link.tsx'
 const clientsRefreshMs = 2_000
 
 /** Summarizes a record below its content: its position, time and size, who produced it, and which groups have committed it. */
-export function FactsPane({ detail, connection }: { readonly detail: RecordDetail; readonly connection: string }) {
+export const FactsPane = memo(function FactsPane({
+  detail,
+  connection,
+}: {
+  readonly detail: RecordDetail
+  readonly connection: string
+}) {
   const timeZone = useTimeZone()
   const nowMs = useNow(1_000)
   const { topic, partition, offset, batch } = detail
@@ -30,7 +36,7 @@ export function FactsPane({ detail, connection }: { readonly detail: RecordDetai
       <FactsList facts={[...recordFacts(detail, timeZone, connection, nowMs), ...clientRows]} />
     </div>
   )
-}
+})
 
 /** Lists facts, one per line. A fact is a name with a value, such as the size of a record. */
 export const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (

@@ -1,4 +1,5 @@
 // The toolbars of the inspector, which is the pane that shows the value, key and headers of the selected record.
+import { memo } from 'react'
 import { Binary, ChevronDown, ChevronUp, Ellipsis, Maximize2, Minimize2, X } from 'lucide-react'
 import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { type DecoderChoices, decoderTitle } from '../../common/decoders/decoder-choice.ts'
@@ -23,7 +24,7 @@ const rareHints = { ...barTexts.hints, details: 'time, size, producer, groups' }
 
 export const tabTitles: Readonly<Record<InspectorTab, string>> = { ...barTexts, details: 'Details' }
 
-interface InspectorBarProps {
+export interface InspectorBarProps {
   readonly tab: InspectorTab
   /** Undefined until a record is loaded. Zero is shown too, so that the next tab stays in place. */
   readonly headerCount: number | undefined
@@ -51,7 +52,8 @@ function listTextEntries({ editor, wordWrap, onWordWrap }: InspectorBarProps['te
 }
 
 /** The bar at the top of the inspector: its tabs, and the buttons to step through records, maximize and close. */
-export function InspectorBar({ tab, headerCount, onTab, onStep, isMaximized, onMaximize, onClose, text }: InspectorBarProps) {
+export const InspectorBar = memo(function InspectorBar(props: InspectorBarProps) {
+  const { tab, headerCount, onTab, onStep, isMaximized, onMaximize, onClose, text } = props
   const tabEntries = rareTabs.map(value => ({ label: tabTitles[value], hint: rareHints[value], run: () => onTab(value) }))
   return (
     <>
@@ -94,7 +96,7 @@ export function InspectorBar({ tab, headerCount, onTab, onStep, isMaximized, onM
       </div>
     </>
   )
-}
+})
 
 interface TextToolsProps {
   readonly tab: 'value' | 'key' | 'headers'
@@ -132,7 +134,7 @@ function findDecodedPart({ tab, detail }: TextToolsProps): DecodedPart | null {
 }
 
 /** Chooses text or tree, the decoder and the hex view. */
-export function TextTools(props: TextToolsProps) {
+export const TextTools = memo(function TextTools(props: TextToolsProps) {
   const { tab, detail, choices, showHex } = props
   const part = findDecodedPart(props)
   const offersTree = tab === 'headers' ? (detail?.headers.length ?? 0) > 0 : hasTree(part)
@@ -167,4 +169,4 @@ export function TextTools(props: TextToolsProps) {
       </IconButton>
     </div>
   )
-}
+})

@@ -1,5 +1,6 @@
-import { type Ref, useEffect, useImperativeHandle, useMemo, useRef, useState } from 'react'
+import { memo, type Ref, useImperativeHandle, useMemo, useRef, useState } from 'react'
 import * as z from 'zod/mini'
+import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import type { CodeEditor } from '../../editor/monaco.ts'
 import type { RecordDetail } from '../../../src-main/contract/views/records.ts'
@@ -13,7 +14,7 @@ import { Banner, FailureState, Skeleton } from '../../widgets/display/states.tsx
 import type { RecordId } from '../../common/records/compare-pair.ts'
 import type { ShowStats } from '../../common/records/stats-target.ts'
 import type { TreeOptions } from './field-tree.tsx'
-import { InspectorBar, tabTitles, TextTools } from './inspector-bar.tsx'
+import { InspectorBar, type InspectorBarProps, tabTitles, TextTools } from './inspector-bar.tsx'
 import { LocationView } from './location-view.tsx'
 import { batchFactList } from './record-facts.ts'
 import { PartView, type TextOptions } from './part-view.tsx'
@@ -72,6 +73,7 @@ export function Inspector(props: InspectorProps) {
     if (section.current?.contains(document.activeElement) === false) section.current.focus()
     setMaximized(!isMaximized)
   }
+  const barActions = useStableActions({ onTab: setTab, onStep, onMaximize: toggleMaximized, onClose })
   useImperativeHandle(props.pagerRef, () => step => scrollByPage(step, section.current, toolbarProps.editor))
   useCommands({ closePanel: onClose, maximizeInspector: toggleMaximized })
 
@@ -93,11 +95,8 @@ export function Inspector(props: InspectorProps) {
         <InspectorBar
           tab={tab}
           headerCount={detail?.headers.length}
-          onTab={setTab}
-          onStep={onStep}
           isMaximized={isMaximized}
-          onMaximize={toggleMaximized}
-          onClose={onClose}
+          {...barActions}
           text={toolbarProps}
         />
         {tab === 'history' ? (
@@ -131,6 +130,23 @@ export function Inspector(props: InspectorProps) {
         )}
       </div>
     </section>
+  )
+}
+
+type BarActions = Pick<InspectorBarProps, 'onTab' | 'onStep' | 'onMaximize' | 'onClose'>
+
+/** Keeps the identity of the bar's callbacks, so that the next record does not render the bar. */
+function useStableActions(actions: BarActions): BarActions {
+  const latest = useLatestValue(actions)
+  const canStep = actions.onStep !== undefined
+  return useMemo(
+    () => ({
+      onTab: tab => latest.current.onTab(tab),
+      onStep: canStep ? step => latest.current.onStep?.(step) : undefined,
+      onMaximize: () => latest.current.onMaximize(),
+      onClose: () => latest.current.onClose(),
+    }),
+    [latest, canStep],
   )
 }
 
@@ -173,9 +189,14 @@ function useViewOptions(record: RecordId, highlight: RegExp | null, onStats: Sho
   const [editor, onEditor] = useState<CodeEditor | undefined>(undefined)
   const [expanded, setExpanded] = useTabState(expandedField)
   const onExpand = (id: string, isExpanded: boolean) => setExpanded(new Map(expanded).set(id, isExpanded))
+  const plainOptions = useMemo(() => ({ wordWrap, showHex, highlight, onEditor, tree: null }), [wordWrap, showHex, highlight])
+  const toolbarProps = useMemo(
+    () => ({ wordWrap, showHex, showTree, editor, onWordWrap, onShowHex, onShowTree }),
+    [wordWrap, showHex, showTree, editor, onWordWrap, onShowHex, onShowTree],
+  )
   return {
-    textOptions: { wordWrap, showHex, highlight, onEditor, tree: showTree ? { record, expanded, onExpand, onStats } : null },
-    toolbarProps: { wordWrap, showHex, showTree, editor, onWordWrap, onShowHex, onShowTree },
+    textOptions: showTree ? { ...plainOptions, tree: { record, expanded, onExpand, onStats } } : plainOptions,
+    toolbarProps,
   }
 }
 
@@ -185,9 +206,8 @@ function useViewOptions(record: RecordId, highlight: RegExp | null, onStats: Sho
  */
 function useLastDetail(data: RecordDetail | undefined, hasFailed: boolean): RecordDetail | undefined {
   const [lastDetail, setLastDetail] = useState(data)
-  useEffect(() => {
-    if (data !== undefined || hasFailed) setLastDetail(data)
-  }, [data, hasFailed])
+  // In an effect, this would render the whole inspector once more.
+  if ((data !== undefined || hasFailed) && data !== lastDetail) setLastDetail(data)
   return hasFailed ? undefined : (data ?? lastDetail)
 }
 
@@ -201,7 +221,7 @@ interface ContentProps {
 }
 
 /** The content of the current tab. Its partition and offset come from `detail`, which is the previous record while the next one loads. */
-function Content({ connection, detail, tab, decoders, options, onStats }: ContentProps) {
+const Content = memo(function Content({ connection, detail, tab, decoders, options, onStats }: ContentProps) {
   const { topic, partition, offset } = detail
   const record: RecordId = useMemo(() => ({ connection, topic, partition, offset }), [connection, topic, partition, offset])
   const timeZone = useTimeZone()
@@ -226,7 +246,7 @@ function Content({ connection, detail, tab, decoders, options, onStats }: Conten
       damage={describeDamage(detail)}
     />
   )
-}
+})
 
 /**
  * Warns of a poison pill: a key or a value that does not match its topic's format. The key tab and the value tab show the same banners,

@@ -141,12 +141,17 @@ function useStatsPanel(messages: Messages) {
     if (timesOpened === 0) return undefined
     return runAfterMenuClosed(() => panelRef.current?.focus())
   }, [timesOpened])
-  const show: ShowStats = next => {
-    // Close the inspector, which would cover the panel.
-    messages.closeInspector()
-    setTarget(next)
-    setTimesOpened(timesOpened + 1)
-  }
+  const latest = useLatestValue({ closeInspector: messages.closeInspector, setTarget })
+  // Stable, so that selecting a record does not render the previous one's value again.
+  const show = useCallback<ShowStats>(
+    next => {
+      // Close the inspector, which would cover the panel.
+      latest.current.closeInspector()
+      latest.current.setTarget(next)
+      setTimesOpened(count => count + 1)
+    },
+    [latest],
+  )
   const close = () => {
     setTarget(null)
     buttonRef.current?.focus()
