@@ -189,11 +189,13 @@ it('sets offsets in the chosen topics for a group that has none', async () => {
   })
   await user.click(await screen.findByRole('option', { name: topic }))
   await choose(user, 'Target', 'Earliest')
-  await clickApply(user)
-  await screen.findByText('Offsets reset')
+  await screen.findByRole('button', { name: 'Apply to 1 partition' })
+  // Checked before Apply: that write repeats the plan, because this test's dialog stays open.
   expect(bridge.inputs('groups.planReset')).toEqual([
     { ...target, scope: [{ topic, partitions: null }], target: { kind: 'earliest' } },
   ])
+  await clickApply(user)
+  await screen.findByText('Offsets reset')
   expect(bridge.inputs('changes.apply')).toMatchObject([
     { change: { group: target.group, moves: [{ topic, partition: 1, from: null, to: 0 }] } },
   ])
