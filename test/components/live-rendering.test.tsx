@@ -1,4 +1,4 @@
-import { act, cleanup, render, screen } from '@testing-library/react'
+import { act, cleanup, fireEvent, render, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import { ActiveTab } from '../../src-renderer/bridge/active.ts'
 import { useFrameState } from '../../src-renderer/bridge/use-frame-state.ts'
@@ -29,7 +29,7 @@ const followingList: Omit<ScrollInput, 'rows'> = {
 function List({ rows }: Pick<ScrollInput, 'rows'>) {
   const [frame, view] = useScrollWindow({ ...followingList, rows })
   return (
-    <div ref={frame} data-testid="frame">
+    <div ref={frame} data-testid="frame" onScroll={view.onScroll}>
       {view.to}
     </div>
   )
@@ -46,6 +46,17 @@ it('shows new rows at the top of a following list without measuring it', () => {
   rerender(<List rows={listRows(105)} />)
   expect(frame.textContent).toBe('105')
   expect(measure).not.toHaveBeenCalled()
+})
+
+it('returns to the top when a list that was scrolled down follows again', () => {
+  const { rerender } = render(<List rows={listRows(100)} />)
+  const frame = screen.getByTestId('frame')
+  const scrollTo = vi.fn<(topPx: number) => void>()
+  Object.defineProperty(frame, 'scrollTop', { get: () => 500, set: scrollTo })
+  fireEvent.scroll(frame)
+  scrollTo.mockClear()
+  rerender(<List rows={listRows(105)} />)
+  expect(scrollTo).toHaveBeenCalled()
 })
 
 function Arrivals() {

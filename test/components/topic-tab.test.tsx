@@ -180,3 +180,20 @@ it('keeps a row until a click right after typing has ended, and then follows the
   await waitFor(() => expect(bridge.inputs('records.detail').at(-1)).toMatchObject({ offset: 2 }))
   await waitFor(() => expect(JSON.stringify(useTabStates.getState())).toContain('paid nowhere'))
 })
+
+it('applies the typed text before Down moves to the rows', async () => {
+  const { bridge } = await openSearch()
+  bridge.emit('records.scan', hit(2))
+  await findKey(2)
+  const box = typeAtOnce(' nowhere')
+  fireEvent.keyDown(box, { key: 'ArrowDown' })
+  expect(JSON.stringify(useTabStates.getState())).toContain('paid nowhere')
+  expect(document.activeElement).toBe(box)
+})
+
+it('applies the deletion of the last character at once', async () => {
+  await openSearch()
+  const box = typeAtOnce('')
+  for (const value of ['§', '']) fireEvent.change(box, { target: { value } })
+  expect(JSON.stringify(useTabStates.getState())).not.toContain('§')
+})
