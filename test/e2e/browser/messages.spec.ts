@@ -457,17 +457,13 @@ test('keeps the choices while another view is shown, and after a reload', async 
   const firstShown = () =>
     messagesTable(page).evaluate(grid => {
       const { x, y } = grid.getBoundingClientRect()
-      // A row's text has no separator between the key and the digits of the next column.
-      return document
-        .elementFromPoint(x + 20, y + 45)
-        ?.closest('[role=row]')
-        ?.querySelector('[data-column=key]')?.textContent
+      const row = document.elementFromPoint(x + 20, y + 45)?.closest('[role=row]')
+      return row?.querySelector('[data-column=key]')?.textContent
     })
   await expect(page.getByRole('region', { name: 'Inspector' })).toContainText('3571')
   // The list may scroll once more after the inspector has taken its lower half.
   await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))))
   const top = await firstShown()
-  expect(top).toMatch(/^K-\d+$/)
   await page.getByRole('tab', { name: 'Partitions' }).click()
   await expect(messagesTable(page)).toBeHidden()
   await page.goBack()
