@@ -10,7 +10,9 @@ it('restarts only an older release, with its data and flags, and not for a fault
   const pretendRelease = (version: string) =>
     writeFileSync(runningPath, JSON.stringify({ ...(JSON.parse(readFileSync(runningPath, 'utf8')) as object), version }))
   write('shop', project)
-  const { pid } = JSON.parse((await up('shop', ['--port', '0', '--no-ui', '--fresh'])).stdout) as { pid: number }
+  const { pid } = JSON.parse(
+    (await up('shop', ['--port', '0', '--no-ui', '--fresh', '--override', 'ssl.key.password=hunter2'])).stdout,
+  ) as { pid: number }
 
   pretendRelease('999.0.0')
   const besideNewer = await run('shop', 'up', '--ready-json')
@@ -23,7 +25,7 @@ it('restarts only an older release, with its data and flags, and not for a fault
   write('shop', project)
   const restarted = await run('shop', 'up', '--ready-json')
   expect(restarted).toMatchObject({ status: 0, stderr: expect.stringMatching(/Restarting.*0\.6\.0[^]*--no-ui/) })
-  expect(restarted.stderr).not.toContain('was reset')
+  expect(restarted.stderr).not.toMatch(/was reset|hunter2/)
   expect(JSON.parse(restarted.stdout)).not.toMatchObject({ pid })
   expect(JSON.parse(restarted.stdout)).not.toHaveProperty('workbench')
   expect(await browse('shop', 'orders')).toMatchObject({ stdout: 'first\n' })

@@ -18,7 +18,7 @@ import { callProjectProcess, isDirectoryInUse, pollIntervalMs, silenceMaxMs, sil
 export async function stopOlderRelease(
   ownVersion: string,
   options: ServeOptions & { readonly dataDirectory: string },
-  isFresh: boolean,
+  args: readonly string[],
 ): Promise<readonly string[] | undefined> {
   const { dataDirectory } = options
   const version = undefinedOnError(() => readRunningFile(dataDirectory).version)
@@ -29,9 +29,7 @@ export async function stopOlderRelease(
     | undefined
   if (status === undefined) return undefined
   const isOlder = isNewer(ownVersion, version)
-  const plan = isOlder
-    ? planRestart(undefinedOnError(() => readCommandLine(status.pid)) ?? [], status.fields, isFresh)
-    : undefined
+  const plan = isOlder ? planRestart(undefinedOnError(() => readCommandLine(status.pid)) ?? [], status.fields, args) : undefined
   if (plan === undefined) {
     const advice = isOlder
       ? 'To update the cluster, restart the app or the command that is running it.'
@@ -43,9 +41,9 @@ export async function stopOlderRelease(
   const { resolveProject } = await import('../../../app/project-options.ts')
   await resolveProject({ ...options, brokers: options.brokers ?? parseUpOptions(plan.kept).brokers })
   printError(`Restarting the cluster with Brokerbench ${ownVersion}, because it is running ${version}…`)
-  if (plan.kept.length > 0) printError(`It keeps its flags: ${plan.kept.join(' ')}`)
+  if (plan.kept.length > 0) printError(`It keeps its flags: ${formatFlags(plan.kept)}`)
   if (plan.lost.length > 0)
-    printError(`Could not recover ${plan.lost.join(' ')}: run brokerbench down, then up with these flags.`)
+    printError(`Could not recover ${formatFlags(plan.lost)}: run brokerbench down, then up with these flags.`)
   await callProjectProcess(dataDirectory, { name: 'project.stop' })
   const deadlineMs = performance.now() + silenceMaxMs
   while (isDirectoryInUse(dataDirectory)) {
@@ -66,25 +64,55 @@ const commandFlags = ['-d', '--detach', '--fresh', '--strict', '--ready-json', '
 const resetFlags = ['--brokers', '--override']
 const containerFlags = ['--containers', '--containers-address']
 
-/** Returns undefined unless this is the command line of `up --detach`. `fields` are the cluster's current addresses. */
-export function planRestart(commandLine: readonly string[], fields: ReadyFields, isFresh: boolean): RestartPlan | undefined {
-  const upIndex = commandLine.findIndex(word => word === 'up' || /[\\/]up\.js$/.test(word))
-  const words = upIndex === -1 ? [] : commandLine.slice(upIndex + 1)
-  if (!words.includes('-d') && !words.includes('--detach')) return undefined
-  /** Each flag with its value. */
+/** A flag with its value. */
+type Flag = readonly string[]
+
+function splitFlags(words: readonly string[]): Flag[] {
   const flags: string[][] = []
   for (const word of words) {
     if (word.startsWith('-')) flags.push([word])
     else flags.at(-1)?.push(word)
   }
-  const isAmong = (names: readonly string[], [word = '']: readonly string[]) => names.includes(word.replace(/=.*/s, ''))
+  return flags
+}
+
+const isAmong = (names: readonly string[], [word = '']: Flag): boolean => names.includes(word.replace(/=.*/s, ''))
+
+/** Returns what a flag sets. Of two flags with the same setting, only the later one applies. */
+function toSetting(flag: Flag): string {
+  const [name = '', value = ''] = flag.join('=').split('=')
+  if (name === '--override' || name === '--secure-name') return `${name} ${value}`
+  return name === '--no-ui' ? '--ui-port' : name
+}
+
+/** Leaves out the values of server properties, because they can be passwords, and CI logs are shared. */
+export const formatFlags = (words: readonly string[]): string =>
+  splitFlags(words)
+    .map(flag => (isAmong(['--override'], flag) ? `${toSetting(flag)}=…` : flag.join(' ')))
+    .join(' ')
+
+/**
+ * Returns undefined unless this is the command line of `up --detach`. `fields` are the cluster's current addresses, and `newArgs` the
+ * arguments of the command that restarts it.
+ */
+export function planRestart(
+  commandLine: readonly string[],
+  fields: ReadyFields,
+  newArgs: readonly string[],
+): RestartPlan | undefined {
+  const upIndex = commandLine.findIndex(word => word === 'up' || /[\\/]up\.js$/.test(word))
+  const words = upIndex === -1 ? [] : commandLine.slice(upIndex + 1)
+  if (!words.includes('-d') && !words.includes('--detach')) return undefined
+  const newFlags = splitFlags(newArgs)
+  const newSettings = new Set(newFlags.map(toSetting))
+  const isFresh = newSettings.has('--fresh')
   // The workbench can open and close the listener for containers. One without authentication is never opened on a guess.
   const servesContainers = fields['containers'] !== undefined
   const dropped = [...commandFlags, ...(isFresh ? resetFlags : []), ...(servesContainers ? [] : containerFlags)]
-  const wanted = flags.filter(flag => !isAmong(dropped, flag))
+  const wanted = splitFlags(words).filter(flag => !isAmong(dropped, flag) && !newSettings.has(toSetting(flag)))
   const kept = wanted.filter(flag => undefinedOnError(() => parseUpOptions(flag)) !== undefined)
   const lost = wanted.filter(flag => !kept.includes(flag)).flat()
-  if (servesContainers && !wanted.some(flag => isAmong(containerFlags, flag))) lost.push('--containers')
+  if (servesContainers && ![...wanted, ...newFlags].some(flag => isAmong(containerFlags, flag))) lost.push('--containers')
   return { kept: kept.flat(), lost }
 }
 
@@ -95,12 +123,7 @@ function readCommandLine(pid: number): string[] {
     execFileSync(program, args, { encoding: 'utf8', stdio: 'pipe', windowsHide: true, timeout: silenceMaxMs })
   const text =
     process.platform === 'win32'
-      ? run(
-          'powershell.exe',
-          '-NoProfile',
-          '-Command',
-          `(Get-CimInstance Win32_Process -Filter 'ProcessId=${pid}').CommandLine`,
-        )
+      ? run('powershell.exe', '-NoProfile', '-Command', `(Get-CimInstance Win32_Process -Filter 'ProcessId=${pid}').CommandLine`)
       : run('ps', '-ww', '-o', 'args=', '-p', String(pid))
   return [...text.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word)
 }

@@ -51,7 +51,7 @@ export async function up(mainFolder: string, args: readonly string[]): Promise<n
   const startLock = await waitForStartLock(options.dataDirectory)
   const noRoom = request.isFresh ? explainNoRoomForFresh(options.dataDirectory) : undefined
   if (noRoom !== undefined) throw refused(noRoom, undefined, 'DISK_FULL')
-  const keptArgs = await stopOlderRelease(versionOf(mainFolder), options, request.isFresh)
+  const keptArgs = await stopOlderRelease(versionOf(mainFolder), options, args)
   return await applyOrStart(mainFolder, keptArgs === undefined ? request : parseRequest([...keptArgs, ...args]), startLock)
 }
 
