@@ -124,11 +124,12 @@ function describePorts({ from, to, taken }: Move, request: ProjectPortRequest): 
     request.services,
   )
   if (moves.length + nonDefaults.length === 0) return undefined
-  const cause = taken.length === 0 ? '' : `port ${taken.join(', ')} is in use by another program, so `
+  const takenPorts = taken.length === 1 ? `port ${taken[0]} is` : `ports ${taken.join(', ')} are`
+  const cause = taken.length === 0 ? '' : `${takenPorts} in use by another program, so `
   const subject = moves.length === 0 ? 'this project' : `${cause}from now on this project`
   const summary = `${subject} uses ${(moves.length === 0 ? nonDefaults : moves).map(it => it.text).join('; ')}`
   if (nonDefaults.length === 0) return `${summary}. To choose other ports, ${howToChoose}`
-  return `${summary}. To return to the defaults, stop it and run: brokerbench up ${nonDefaults.map(it => it.undoFlag).join(' ')}`
+  return `${summary}. To return to the defaults, run brokerbench down, then: brokerbench up ${nonDefaults.map(it => it.undoFlag).join(' ')}`
 }
 
 /** Leaves out the ports that the user has chosen. */

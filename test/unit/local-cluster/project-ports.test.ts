@@ -71,14 +71,18 @@ it.each<[string, Partial<ProjectPortRequest>, number[], number[], 'announced' | 
 it('names the cause, each port that is in use and has moved, and the fix', async () => {
   expect((await choose({ services: { registry: 'automatic', ui: undefined } }, [9092])).warning).toBe(
     'port 9092 is in use by another program, so from now on this project uses 9192 instead of 9092 for the brokers; ' +
-      '8181 instead of 8081 for the schema registry. To return to the defaults, stop it and run: brokerbench up --port 9092 --registry-port 8081',
+      '8181 instead of 8081 for the schema registry. To return to the defaults, run brokerbench down, then: brokerbench up --port 9092 --registry-port 8081',
   )
+})
+
+it('names several ports that are in use', async () => {
+  expect((await choose({}, [8081, 9080])).warning).toMatch(/^ports 8081, 9080 are in use/)
 })
 
 it('names the ports that are not the defaults at every later start', async () => {
   expect((await choose(movedServices, [])).warning).toBe(
     'this project uses 8082 instead of 8081 for the schema registry; 9081 instead of 9080 for the workbench. ' +
-      'To return to the defaults, stop it and run: brokerbench up --registry-port 8081 --ui-port 9080',
+      'To return to the defaults, run brokerbench down, then: brokerbench up --registry-port 8081 --ui-port 9080',
   )
 })
 
