@@ -57,6 +57,8 @@ export async function findExpiring(
   }
 }
 
+export const areOffsetsExpiring = async (client: KafkaClient): Promise<boolean> => (await findExpiring(client, [])).hasOffsets
+
 /** Applies the rule, and returns the text that announces it, if anything has changed. */
 export async function keepRecords(client: KafkaClient, topics: readonly string[], kind: KeptKind): Promise<string | undefined> {
   const expiring = await findExpiring(client, topics)

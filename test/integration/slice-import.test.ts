@@ -31,7 +31,12 @@ let client: KafkaClient
 let registry: RegistryClient
 
 beforeAll(async () => {
-  const overrides = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.num.partitions': '1' }
+  const overrides = {
+    'offsets.topic.num.partitions': '1',
+    'share.coordinator.state.topic.num.partitions': '1',
+    // Otherwise, the first import would get a note that the offsets are kept.
+    'offsets.retention.minutes': '10080',
+  }
   local = await openLocalWorkbench(join(folder, 'data'), { brokers: 3, port: 0, hasRegistry: true, overrides })
   await local.start()
   client = createClient({ bootstrap: local.host.bootstrap, clientId: 'test' }, nodeEnv())

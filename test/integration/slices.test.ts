@@ -35,7 +35,9 @@ let here: KafkaClient
 let connection: string
 
 async function started(name: string, brokers: number): Promise<[LocalWorkbench, KafkaClient]> {
-  const bench = await openLocalWorkbench(join(folder, name), { brokers, port: 0, hasRegistry: true, overrides })
+  // With a chosen retention, no import gets a note that the offsets are kept.
+  const withRetention = { ...overrides, 'offsets.retention.minutes': '10080' }
+  const bench = await openLocalWorkbench(join(folder, name), { brokers, port: 0, hasRegistry: true, overrides: withRetention })
   await bench.start()
   return [bench, createClient({ bootstrap: bench.host.bootstrap, clientId: 'test' }, steadyEnv())]
 }
@@ -109,6 +111,19 @@ describe('a slice', () => {
     await lastOf(local.stream('slices.open', target, never))
     expect(await observe(here)).toEqual(recording.observed)
     expect((await local.call('slices.inspect', target)).takenNames).toEqual(['orders', 'profiles'])
+  })
+
+  it('says once that the cluster now keeps its committed offsets', async () => {
+    await create('holiday')
+    const target = { kind: 'bundle', path: join(folder, 'holiday.bundle') } as const
+    await take({ topics: ['holiday'], target })
+    const fresh = await openLocalWorkbench(join(folder, 'fresh'), { brokers: 1, port: 0, overrides })
+    onTestFinished(() => fresh.close())
+    await fresh.start()
+    const importAs = async (name: string) =>
+      (await lastOf(fresh.stream('slices.open', { path: target.path, names: { holiday: name } }, never)))?.notes
+    expect(await importAs('first')).toEqual([expect.stringContaining('committed offsets no longer expire')])
+    expect(await importAs('second')).toEqual([])
   })
 
   it('includes schemas, configs and committed offsets, and sends only read requests to a read-only source', async () => {

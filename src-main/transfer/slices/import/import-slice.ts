@@ -7,6 +7,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { toClientError, cancelled } from '../../../base/failures.ts'
 import { discardPath, removePath } from '../../../base/files/file-operations.ts'
 import type { SliceContents } from '../../../contract/slice-contents.ts'
+import { areOffsetsExpiring, describeKeeping } from '../../../local-cluster/keep-records.ts'
 import { waitForMetadataSync } from '../../../local-cluster/metadata-sync.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 import type { Slice } from '../bundle/slice.ts'
@@ -90,6 +91,7 @@ class SliceImport {
   async run(): Promise<readonly string[]> {
     const { groups, topics } = this.#contents
     await checkImport(this.#target, { topics: this.#selectNew(topics.map(topic => this.#localName(topic.name))), groups })
+    const wereOffsetsExpiring = await areOffsetsExpiring(this.#target.client)
     await this.#createTopics()
     await this.#importSchemas()
     for (const topic of this.#topics) await this.#importRecords(topic)
@@ -99,7 +101,10 @@ class SliceImport {
     await this.#openTopics()
     // The journal may be locked and stay behind. That is harmless, because its step `open` tells the next start not to roll back.
     await discardPath(this.#journal.path)
-    return this.#notes
+    // A persistent cluster keeps its offsets because of these topics' unlimited retention (OFF-09).
+    const hasOffsets = wereOffsetsExpiring && !(await areOffsetsExpiring(this.#target.client))
+    const keptNote = describeKeeping({ topics: [], hasOffsets }, 'imported', 'done')
+    return keptNote === undefined ? this.#notes : [...this.#notes, keptNote]
   }
 
   /** Rolls back the import. If that fails too, the journal is left for the next start. */
