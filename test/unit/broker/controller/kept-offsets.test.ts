@@ -11,6 +11,7 @@ it.each<[string, Values, Record<string, Values>, string | undefined]>([
   ['a cluster that keeps its offsets', persistent, kept, '2147483647'],
   ['a topic that an earlier release has kept', persistent, { '2:orders': unlimited }, '2147483647'],
   ['internal topics', persistent, { '2:_own': unlimited, '2:shop-by-key-repartition': unlimited }, undefined],
+  ['a config of the brokers', persistent, { '4:1': unlimited }, undefined],
   ['a chosen retention', { ...persistent, 'offsets.retention.minutes': '10080' }, kept, '10080'],
   ['a test cluster', {}, { ...kept, '2:orders': unlimited }, undefined],
 ])('OFF-09: the retention of offsets with %s', (_name, properties, configs, minutes) => {
