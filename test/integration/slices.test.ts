@@ -113,19 +113,6 @@ describe('a slice', () => {
     expect((await local.call('slices.inspect', target)).takenNames).toEqual(['orders', 'profiles'])
   })
 
-  it('says once that the cluster now keeps its committed offsets', async () => {
-    await create('holiday')
-    const target = { kind: 'bundle', path: join(folder, 'holiday.bundle') } as const
-    await take({ topics: ['holiday'], target })
-    const fresh = await openLocalWorkbench(join(folder, 'fresh'), { brokers: 1, port: 0, overrides })
-    onTestFinished(() => fresh.close())
-    await fresh.start()
-    const importAs = async (name: string) =>
-      (await lastOf(fresh.stream('slices.open', { path: target.path, names: { holiday: name } }, never)))?.notes
-    expect(await importAs('first')).toEqual([expect.stringContaining('committed offsets no longer expire')])
-    expect(await importAs('second')).toEqual([])
-  })
-
   it('includes schemas, configs and committed offsets, and sends only read requests to a read-only source', async () => {
     await create('payments', { 'message.timestamp.type': 'LogAppendTime' }, 2)
     const registry = (bench: LocalWorkbench) =>
@@ -222,6 +209,19 @@ describe('a slice', () => {
         { name: 'workers', kind: 'share', positions: [{ offset: 4 }] },
       ],
     })
+  })
+
+  it('says once that the cluster now keeps its committed offsets', async () => {
+    await create('holiday')
+    const target = { kind: 'bundle', path: join(folder, 'holiday.bundle') } as const
+    await take({ topics: ['holiday'], target })
+    const fresh = await openLocalWorkbench(join(folder, 'fresh'), { brokers: 1, port: 0, overrides })
+    onTestFinished(() => fresh.close())
+    await fresh.start()
+    const importAs = async (name: string) =>
+      (await lastOf(fresh.stream('slices.open', { path: target.path, names: { holiday: name } }, never)))?.notes
+    expect(await importAs('first')).toEqual([expect.stringContaining('committed offsets no longer expire')])
+    expect(await importAs('second')).toEqual([])
   })
 })
 
