@@ -142,6 +142,7 @@ async function applyParts(parts: Parts, target: ApplyContext): Promise<void> {
 
 async function keepSeeds(topics: readonly string[], { client, report }: ApplyContext): Promise<void> {
   const existing = (await describeTopics(client, topics)).map(it => it.name)
+  if (existing.length === 0) return
   const change = await keepRecords(client, existing, 'seed')
   if (change !== undefined) report.changes.push(change)
 }
