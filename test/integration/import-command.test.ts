@@ -69,14 +69,14 @@ describe('import', () => {
     const schema = JSON.stringify({ type: 'record', name: 'Person', fields: [{ name: 'name', type: 'string' }] })
     const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) }
     const { id } = (await (await fetch(`${registry}/subjects/people-value/versions`, request)).json()) as { id: number }
-    await cluster.createTopics(['invoices', 'prod.people'])
+    await cluster.createTopics(['invoices', 'people'])
     const value = Buffer.from([0, 0, 0, 0, id, 10, ...Buffer.from('INV-1')])
     const line = JSON.stringify({ partition: 0, offset: 0, keyBase64: null, valueBase64: value.toString('base64') })
     const run = (name: string, topic: string) => importText(`${name}.raw.jsonl`, line, topic, '--registry', registry)
     const warning = `The values have schema ID ${id}, which belongs to people-value`
     expect(await run('export', 'invoices')).toMatchObject({ status: 0, stderr: expect.stringContaining(warning) })
     expect(await cluster.waitForRecords('invoices', 1)).toMatchObject([{ value: value.toString() }])
-    expect(await run('export', 'prod.people')).toMatchObject({ status: 0, stderr: expect.not.stringContaining(warning) })
+    expect(await run('export', 'people')).toMatchObject({ status: 0, stderr: expect.not.stringContaining(warning) })
     expect(await run('people-2026', 'invoices')).toMatchObject({ status: 0, stderr: expect.not.stringContaining(warning) })
   })
 })

@@ -1,4 +1,5 @@
 import { expect, type Page } from '@playwright/test'
+import type { ToWindow } from '../../../src-main/contract/messages.ts'
 import type { Finding, Verdict } from '../../../src-main/contract/views/findings.ts'
 import { commitOffsets, createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
 import { test } from '../../helpers/app/shared-serve.ts'
@@ -37,17 +38,27 @@ const healthy: Verdict = { tone: 'good', main: 'All is well.', rest: '', finding
 const stuck: Verdict = { tone: 'bad', main: finding.sentence, rest: finding.evidence, finding }
 
 /** Replaces every diagnosis on its way to the page, so that the test decides when a finding appears. */
-async function stubDiagnoses(page: Page): Promise<{ verdict: Verdict }> {
-  const stub = { verdict: healthy }
+async function stubDiagnoses(page: Page): Promise<(verdict: Verdict) => void> {
+  let verdict = healthy
+  // An unchanged diagnosis is not sent again, so the test repeats the last item of each stream.
+  const repeatByStream = new Map<number, () => void>()
   const replace = (_key: string, value: unknown): unknown => {
     if (typeof value !== 'object' || value === null || !('verdict' in value && 'findings' in value)) return value
-    const findings = stub.verdict.finding === null ? [] : [stub.verdict.finding]
-    return { ...value, verdict: stub.verdict, findings, keys: undefined, alarmCount: findings.length, adviceCount: 0 }
+    const findings = verdict.finding === null ? [] : [verdict.finding]
+    return { ...value, verdict, findings, keys: undefined, alarmCount: findings.length, adviceCount: 0 }
   }
   await page.routeWebSocket('**/bridge', socket => {
-    socket.connectToServer().onMessage(message => socket.send(JSON.stringify(JSON.parse(String(message), replace))))
+    socket.connectToServer().onMessage(message => {
+      const forward = () => socket.send(JSON.stringify(JSON.parse(String(message), replace)))
+      const parsed = JSON.parse(String(message)) as ToWindow
+      if (parsed.kind === 'item' && String(message).includes('"alarmCount"')) repeatByStream.set(parsed.id, forward)
+      forward()
+    })
   })
-  return stub
+  return next => {
+    verdict = next
+    for (const repeat of repeatByStream.values()) repeat()
+  }
 }
 
 const pages: Readonly<Record<string, (page: Page) => Promise<void>>> = {
@@ -57,7 +68,7 @@ const pages: Readonly<Record<string, (page: Page) => Promise<void>>> = {
 }
 
 test('a finding moves a chart only after the pointer has left it', async ({ page, serve }) => {
-  const stub = await stubDiagnoses(page)
+  const setVerdict = await stubDiagnoses(page)
   await openWorkbench(page, serve.workbench)
   for (const [name, open] of Object.entries(pages))
     await test.step(name, async () => {
@@ -71,14 +82,14 @@ test('a finding moves a chart only after the pointer has left it', async ({ page
       await chart.hover()
       const topPx = await readTop()
 
-      stub.verdict = stuck
+      setVerdict(stuck)
       await expect(panel.getByRole('heading', { name: finding.sentence })).toBeInViewport()
       expect(await readTop()).toBe(topPx)
 
       await page.mouse.move(0, 0)
       await expect.poll(readTop).toBeGreaterThan(topPx)
 
-      stub.verdict = healthy
+      setVerdict(healthy)
       await expect(panel.getByRole('heading', { name: finding.sentence })).toBeHidden()
     })
 })

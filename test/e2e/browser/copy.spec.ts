@@ -43,7 +43,7 @@ test('a row and a topic are copied, and a stopped copy continues', async ({ page
   await expect(dialog.getByRole('list', { name: /^Masking of/ })).toContainText('kept: no values')
   await expect(dialog.getByRole('status')).toContainText('600 records will go to copied-to')
   await dialog.getByRole('button', { name: 'Copy 600 records' }).click()
-  await expect(dialog.getByText(/^[1-9]\d* records/)).toBeVisible()
+  await expect(dialog.getByText(/^[1-9]\d* of about 600 records/)).toBeVisible()
   await dialog.getByRole('button', { name: 'Stop' }).click()
   await expect(dialog.getByRole('status')).toContainText('Stopped.')
   await page.keyboard.press('Escape')
