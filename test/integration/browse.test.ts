@@ -117,7 +117,9 @@ describe.each([
     await producer.close()
     await client.close()
   }
-  const create = (topic: string) => runHere(['topics', '--create', '--topic', topic, '--partitions', '2'])
+  // A retention check would otherwise delete the records because of those timestamps.
+  const create = (topic: string) =>
+    runHere(['topics', '--create', '--topic', topic, '--partitions', '2', '--config', 'retention.ms=-1'])
   const polling = { timeout: 20_000 }
 
   /** `beforeWrite` gets the number of lines so far. */
