@@ -18,7 +18,7 @@ import type { ResolvedProject } from '../app/project-options.ts'
 import type { ServeOptions } from '../app/serve-options.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import { claimInstance } from './single-instance.ts'
-import { mainWindow } from './main-window.ts'
+import { mainWindow, type MainWindow } from './main-window.ts'
 import { emptyMenus } from './menu.ts'
 import { servePage, providePorts } from './page.ts'
 import { openDesktopState } from './desktop-state.ts'
@@ -35,7 +35,7 @@ import { parseServeOptions } from '../cli/own/program-options.ts'
 import { createSystemNotifier } from './notifications.ts'
 
 /**
- * Opens the window first, and loads everything else beside its page, so this module must not import anything large. `mainFolder` contains
+ * Opens the window first, and loads everything else after its page, so this module must not import anything large. `mainFolder` contains
  * the built entry points.
  */
 export function startDesktop(mainFolder: string, request: WindowRequest): void {
@@ -139,7 +139,7 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
     printError('another instance is already running; bringing its window to the front')
     return app.exit(0)
   }
-  // The page may load before the rest of the app, so its message port and any warnings wait for this promise.
+  // The page loads before the rest of the app, so its message port and any warnings wait for this promise.
   const running = deferred<RunningApp>()
   const warn = (problem: string) => void running.promise.then(({ notices }) => notices.add('warning', 'Window', problem))
   const dataDirectory = dataDirectoryOf(options)
@@ -165,11 +165,9 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
   const stateStore = openDesktopState(join(app.getPath('userData'), 'program.json'), warn)
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
   const window = mainWindow({ files, stateStore, projectName, instanceName: toInstanceName(request, dataDirectory) }, session)
-  Menu.setApplicationMenu(Menu.buildFromTemplate(emptyMenus(process.platform)))
-  window.show(await findInitialHash(request))
-  // The page loads in its own process meanwhile.
-  const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
+  await showWindowAndWait(window, await findInitialHash(request))
   if (isEnding()) return
+  const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
   const showNotification = createSystemNotifier(window, files.icon)
   const opened = await openDesktop({
     ...options,
@@ -198,6 +196,19 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
   // The window shows the error. Brokers that did start keep running.
   await opened.startCluster().catch((error: unknown) => opened.notices.add('error', 'Cluster', messageOf(error), 'local'))
   await opened.api.startMonitoring()
+}
+
+/** A page that does not load must not keep the brokers from starting. */
+const pageLoadTimeoutMs = 3_000
+
+/** Resolves when the page has loaded. Serving the page needs this thread, which would otherwise be busy loading the rest of the app. */
+function showWindowAndWait(window: MainWindow, hash: string | undefined): Promise<void> {
+  Menu.setApplicationMenu(Menu.buildFromTemplate(emptyMenus(process.platform)))
+  window.show(hash)
+  return new Promise(resolve => {
+    setTimeout(resolve, pageLoadTimeoutMs)
+    BrowserWindow.getAllWindows()[0]?.webContents.once('dom-ready', () => resolve())
+  })
 }
 
 /** Logs the version and any child process crashes, and sets up the About panel on macOS. */
