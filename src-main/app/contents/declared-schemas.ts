@@ -1,6 +1,7 @@
 // Declared schemas are first registered in memory, by the registry's own rules, so that one that is invalid or incompatible changes nothing.
 import { z } from 'zod'
 import { badInput } from '../../base/failures.ts'
+import { succeeds } from '../../base/succeeds.ts'
 import { schemaBody, setLevel } from '../../connections/registry/changes.ts'
 import { orFailure, type RegistryClient } from '../../connections/registry/client.ts'
 import { parseResponse } from '../../connections/registry/schema-reader.ts'
@@ -110,15 +111,6 @@ const toContent = ({ type, text, references }: DeclaredSchema, versions: Readonl
 
 const withoutValidation = { validateNewSchemas: false }
 const validationAdvice = 'Only older registries accept this schema. To allow it, add “validateNewSchemas: false” to its entry.'
-
-function succeeds(action: () => unknown): boolean {
-  try {
-    action()
-    return true
-  } catch {
-    return false
-  }
-}
 
 function rehearse(schemas: readonly DeclaredSchema[], state: RegistryState, { keepsConflicts = false } = {}): RehearsedStep[] {
   const parsed = new ParsedVersions()

@@ -1,5 +1,6 @@
 // Tests whether a key or value that starts like a schema id really matches that schema, and how much such a match proves.
 // Example: the bytes `00 00 00 00 07 00 00 00` may be an ordinary 64-bit integer, which only starts like Confluent's prefix for schema 7.
+import { succeeds } from '../../../base/succeeds.ts'
 import type { Decoder } from '../decoder.ts'
 import { ProtobufBytes } from '../protobuf/protobuf-bytes.ts'
 import type { Framing } from './framings.ts'
@@ -77,12 +78,3 @@ function tryCreateDecoder({ bytes, framing, schema }: FramedBytes): Decoder | un
 /** Prefers `compact`, which decodes without the work of formatting the text. */
 const canDecode = (decoder: Decoder, bytes: Uint8Array): boolean =>
   succeeds(() => decoder.compact?.(bytes) ?? decoder.decode(bytes))
-
-function succeeds(attempt: () => unknown): boolean {
-  try {
-    attempt()
-    return true
-  } catch {
-    return false
-  }
-}
