@@ -44,7 +44,7 @@ it('imports a slice into the running cluster, and writes bundles of a cluster an
   expect(await fromKafka()).toEqual({
     status: 0,
     out: 'The slice is in the local cluster.\nbug: 20 records in 2 partitions\nPositions of readers\n',
-    errors: '',
+    errors: 'Note: This cluster’s committed offsets no longer expire, so that no group gets the records again.\n',
   })
   expect((await observeAt(serve.bootstrap))['bug-0']?.all).toEqual(recording.observed['orders-0']?.all.slice(40, 50))
   expect(await fromKafka()).toMatchObject({ status: 1, errors: expect.stringContaining('already has a topic bug') })
