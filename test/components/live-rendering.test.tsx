@@ -1,9 +1,11 @@
 import { act, cleanup, fireEvent, render, screen } from '@testing-library/react'
+import type { ComponentProps } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import { ActiveTab } from '../../src-renderer/bridge/active.ts'
 import { useFrameState } from '../../src-renderer/bridge/use-frame-state.ts'
 import { useLocalCluster, useLocalOf } from '../../src-renderer/common/cluster/local-cluster.ts'
 import { type ScrollInput, useScrollWindow } from '../../src-renderer/features/messages/grid/use-scroll-window.ts'
+import { Menu } from '../../src-renderer/widgets/controls/menu.tsx'
 import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import { row } from '../helpers/data/record-rows.ts'
 import { renderComponent } from './harness/render.tsx'
@@ -26,8 +28,8 @@ const followingList: Omit<ScrollInput, 'rows'> = {
   onTopRow: ignore,
 }
 
-function List({ rows }: Pick<ScrollInput, 'rows'>) {
-  const [frame, view] = useScrollWindow({ ...followingList, rows })
+function List(props: Pick<ScrollInput, 'rows'> & Partial<ScrollInput>) {
+  const [frame, view] = useScrollWindow({ ...followingList, ...props })
   return (
     <div ref={frame} data-testid="frame" onScroll={view.onScroll}>
       {view.to}
@@ -98,4 +100,33 @@ it('does not render a hidden tab when the local cluster changes', async () => {
   )
   act(() => useLocalCluster.setState({ local: { state: 'stopped', brokers: [] } as unknown as LocalClusterView }))
   expect(screen.getAllByText('stopped')).toHaveLength(1)
+})
+
+it('does not measure the list when only its opening row changes, as it does with each selection', () => {
+  const rows = listRows(100)
+  const { rerender } = render(<List rows={rows} staysAtEnd={false} opensAt={3} />)
+  const measure = vi.fn<() => number>(() => 0)
+  Object.defineProperty(screen.getByTestId('frame'), 'scrollHeight', { get: measure })
+  rerender(<List rows={rows} staysAtEnd={false} opensAt={4} />)
+  expect(measure).not.toHaveBeenCalled()
+})
+
+it('renders only the trigger of a closed menu with its parent, and opens the latest entries', async () => {
+  const handlers = new Set<unknown>()
+  // Radix passes new handlers whenever it renders.
+  const Trigger = (props: ComponentProps<'button'>) => {
+    handlers.add(props.onPointerDown)
+    return <button type="button" {...props} />
+  }
+  const renderMenu = (label: string) => (
+    <Menu entries={[{ label, run: ignore }]}>
+      <Trigger>Open {label}</Trigger>
+    </Menu>
+  )
+  const { rerender } = render(renderMenu('first'))
+  handlers.clear()
+  for (const label of ['second', 'third', 'last']) rerender(renderMenu(label))
+  expect(handlers.size).toBe(1)
+  fireEvent.keyDown(screen.getByRole('button', { name: 'Open last' }), { key: 'Enter' })
+  expect((await screen.findByRole('menuitem')).textContent).toBe('last')
 })

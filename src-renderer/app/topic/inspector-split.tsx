@@ -1,4 +1,4 @@
-import { useState, type KeyboardEventHandler, type ReactNode } from 'react'
+import { useEffect, useState, type KeyboardEventHandler, type ReactNode } from 'react'
 import { useReportListStatus } from '../../common/monitoring/list-status.ts'
 import { useRemembered } from '../../preferences/use-remembered.ts'
 import { followDrag } from '../../widgets/input/follow-drag.ts'
@@ -59,6 +59,14 @@ export function InspectorSplit({ list, inspector, onListKeyDown }: InspectorSpli
   const [storedHeightPx, storeHeight] = useRemembered<number | null>(layouts.below.storageKey, null, isSize)
   const [storedSizePx, storeSize] = layoutName === 'beside' ? [storedWidthPx, storeWidth] : [storedHeightPx, storeHeight]
   const [pane, setPane] = useState<HTMLDivElement | null>(null)
+  // Measuring during a render would force a layout for each selected record.
+  const [inspectorPx, setInspectorPx] = useState(0)
+  useEffect(() => {
+    if (pane === null) return undefined
+    const observer = new ResizeObserver(() => setInspectorPx(pane[layout.size]))
+    observer.observe(pane)
+    return () => observer.disconnect()
+  }, [pane, layout])
   const measureInspectorPx = () => pane?.[layout.size] ?? 0
   const resize = (nextPx: number) => storeSize(Math.max(layout.minPx, Math.round(nextPx)))
   return (
@@ -73,7 +81,7 @@ export function InspectorSplit({ list, inspector, onListKeyDown }: InspectorSpli
             role="separator"
             aria-orientation={layout.orientation}
             aria-label={layout.label}
-            aria-valuenow={storedSizePx ?? measureInspectorPx()}
+            aria-valuenow={storedSizePx ?? inspectorPx}
             tabIndex={0}
             className={styles.edge}
             onPointerDown={event => {

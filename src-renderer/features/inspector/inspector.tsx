@@ -1,4 +1,4 @@
-import { memo, type Ref, useImperativeHandle, useMemo, useRef, useState } from 'react'
+import { memo, type Ref, useEffect, useImperativeHandle, useMemo, useRef, useState } from 'react'
 import * as z from 'zod/mini'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -57,6 +57,8 @@ export function Inspector(props: InspectorProps) {
   const [decoders, setDecoders] = useDecoderChoices(connection, topic)
   const detailCall = useCall('records.detail', { ...record, keyDecoder: decoders.key, valueDecoder: decoders.value })
   const detail = useLastDetail(detailCall.data, detailCall.failure !== undefined)
+  const isLoading = detailCall.data === undefined && detailCall.failure === undefined
+  const isSlow = useIsSlow(isLoading)
   const { tab, setTab, resetTab, leaderEpoch } = useInspectorTab(view, record)
   const { textOptions, toolbarProps } = useViewOptions(record, highlight, onStats)
   const section = useRef<HTMLElement>(null)
@@ -83,7 +85,8 @@ export function Inspector(props: InspectorProps) {
       tabIndex={-1}
       data-maximized={isMaximized}
       aria-label={texts.name}
-      aria-busy={detailCall.data === undefined && detailCall.failure === undefined}
+      aria-busy={isLoading}
+      data-slow={isSlow}
       className={styles.inspector}
       onKeyDown={event => {
         if (event.key !== 'Escape' || event.defaultPrevented) return
@@ -131,6 +134,20 @@ export function Inspector(props: InspectorProps) {
       </div>
     </section>
   )
+}
+
+const slowLoadMs = 120
+
+/** The previous record is dimmed only if the next one is slow. A delayed CSS transition would repaint the editor for every record. */
+function useIsSlow(isLoading: boolean): boolean {
+  const [isSlow, setSlow] = useState(false)
+  useEffect(() => {
+    if (!isLoading) return undefined
+    const timer = setTimeout(() => setSlow(true), slowLoadMs)
+    return () => clearTimeout(timer)
+  }, [isLoading])
+  if (isSlow && !isLoading) setSlow(false)
+  return isSlow
 }
 
 type BarActions = Pick<InspectorBarProps, 'onTab' | 'onStep' | 'onMaximize' | 'onClose'>

@@ -1,5 +1,16 @@
-import { Fragment, type PointerEvent, type ReactElement, type ReactNode, useRef } from 'react'
-import { ContextMenu as RadixContext, DropdownMenu } from 'radix-ui'
+import {
+  type ComponentProps,
+  createContext,
+  Fragment,
+  memo,
+  type PointerEvent,
+  type ReactElement,
+  type ReactNode,
+  useContext,
+  useMemo,
+  useRef,
+} from 'react'
+import { ContextMenu as RadixContext, DropdownMenu, Slot } from 'radix-ui'
 import { Check, ChevronRight } from 'lucide-react'
 import { classes } from '../classes.ts'
 import { isTextField } from '../input/focus.ts'
@@ -31,19 +42,47 @@ export type MenuEntry =
 /** Radix has the same components (`Item`, `Separator` and so on) for both kinds of menu, so entries are rendered with either set. */
 type Parts = typeof DropdownMenu | typeof RadixContext
 
+interface MenuContent {
+  readonly children: ReactNode
+  /** Called only while the menu is open. */
+  readonly entries: () => readonly MenuEntry[]
+}
+
+/** A closed Radix menu has some twenty components. Its changing props bypass them, so that a parent's render reaches only the trigger. */
+const MenuContentContext = createContext<MenuContent>({ children: null, entries: () => [] })
+
+const CurrentTrigger = (props: ComponentProps<typeof Slot.Root>) => (
+  <Slot.Root {...props}>{useContext(MenuContentContext).children}</Slot.Root>
+)
+
+const CurrentEntries = ({ parts }: { readonly parts: Parts }) => (
+  <Entries parts={parts} entries={useContext(MenuContentContext).entries()} />
+)
+
 /** Opens a menu when the child, a button, is clicked. */
 export function Menu({ entries, children, align = 'start' }: MenuProps) {
+  const content = useMemo(() => ({ children, entries: () => entries }), [children, entries])
+  return (
+    <MenuContentContext value={content}>
+      <RadixDropdown align={align} />
+    </MenuContentContext>
+  )
+}
+
+const RadixDropdown = memo(function RadixDropdown({ align }: { readonly align: 'start' | 'end' }) {
   return (
     <DropdownMenu.Root modal={false}>
-      <DropdownMenu.Trigger asChild>{children}</DropdownMenu.Trigger>
+      <DropdownMenu.Trigger asChild>
+        <CurrentTrigger />
+      </DropdownMenu.Trigger>
       <DropdownMenu.Portal>
         <DropdownMenu.Content className={styles.popup} align={align} sideOffset={3}>
-          <Entries parts={DropdownMenu} entries={entries} />
+          <CurrentEntries parts={DropdownMenu} />
         </DropdownMenu.Content>
       </DropdownMenu.Portal>
     </DropdownMenu.Root>
   )
-}
+})
 
 export interface MenuProps {
   readonly entries: readonly MenuEntry[]
@@ -52,13 +91,13 @@ export interface MenuProps {
 }
 
 /** Opens a menu on a right click, or with the menu key. Text fields and selected text keep the system's menu. */
-export function ContextMenu({
-  entries,
-  children,
-}: {
-  readonly entries: () => readonly MenuEntry[]
-  readonly children: ReactNode
-}) {
+export const ContextMenu = (content: MenuContent) => (
+  <MenuContentContext value={content}>
+    <RadixContextMenu />
+  </MenuContentContext>
+)
+
+const RadixContextMenu = memo(function RadixContextMenu() {
   // This is decided when the button goes down, because macOS then selects the word under the pointer.
   const isOnSelection = useRef(false)
   return (
@@ -73,16 +112,16 @@ export function ContextMenu({
           isOnSelection.current = false
         }}
       >
-        {children}
+        <CurrentTrigger />
       </RadixContext.Trigger>
       <RadixContext.Portal>
         <RadixContext.Content className={classes(styles.popup, styles.contextMenu)} collisionPadding={8}>
-          <LazyEntries entries={entries} />
+          <CurrentEntries parts={RadixContext} />
         </RadixContext.Content>
       </RadixContext.Portal>
     </RadixContext.Root>
   )
-}
+})
 
 function isOverSelectedText({ clientX: x, clientY: y }: PointerEvent): boolean {
   const selection = getSelection()
@@ -92,11 +131,6 @@ function isOverSelectedText({ clientX: x, clientY: y }: PointerEvent): boolean {
   if (range.cloneContents().querySelector('[role=row]') !== null) return false
   return [...range.getClientRects()].some(({ left, right, top, bottom }) => x >= left && x <= right && y >= top && y <= bottom)
 }
-
-/** Calls `entries` only when the menu opens, because Radix does not render the content of a closed menu. */
-const LazyEntries = ({ entries }: { readonly entries: () => readonly MenuEntry[] }) => (
-  <Entries parts={RadixContext} entries={entries()} />
-)
 
 function Entries({ parts, entries }: { readonly parts: Parts; readonly entries: readonly MenuEntry[] }) {
   return entries.map((entry, index) => (

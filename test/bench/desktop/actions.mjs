@@ -159,6 +159,9 @@ async function measureIdle(run, app) {
 async function measureLive(run, app, page, cluster) {
   await findSearchBox(page).fill('')
   await page.keyboard.press('Enter')
+  // The list does not follow new records while one is open.
+  for (const button of await page.getByRole('button', { name: 'Close the inspector' }).filter({ visible: true }).all())
+    await button.click()
   await page.getByRole('button', { name: 'Live' }).filter({ visible: true }).first().click()
   const producer = await openProducer(run, cluster)
   const send = () => producer.send({ topic: topics.logs, value: JSON.stringify({ level: 'INFO', ms: Math.random() }) })

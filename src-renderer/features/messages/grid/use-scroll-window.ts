@@ -68,7 +68,7 @@ export interface ScrollView {
  * Determines the rows on screen. They keep their position when rows before them are added or removed, and when the list becomes smaller.
  */
 export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDivElement | null>, ScrollView] {
-  const { rows, firstIndex, opensAt, rowHeightPx, staysAtEnd, isReversed } = input
+  const { rows, firstIndex, rowHeightPx, staysAtEnd, isReversed } = input
   const rowCount = rows.length
   const frame = useRef<HTMLDivElement>(null)
   const [measured, setMeasured] = useState<MeasuredFrame>({ topPx: 0, heightPx: initialHeightPx, firstIndex: null })
@@ -117,11 +117,12 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
       reportTopRow(latest.current, topPx)
       return
     }
-    const newRows = { rowCount: rows.length, firstIndex, rowHeightPx, staysAtEnd, opensAt }
+    // `opensAt` is no dependency, because it changes with each selection but matters only once.
+    const newRows = { rowCount: rows.length, firstIndex, rowHeightPx, staysAtEnd, opensAt: latest.current.opensAt }
     scrollFrameForNewRows(element, lastLayout.current, newRows, isReversed)
     lastLayout.current = { firstIndex, isPositioned: true, scrollHeightPx: element.scrollHeight }
     syncWithFrame()
-  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt, isOnScreen, syncWithFrame, latest])
+  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, isOnScreen, syncWithFrame, latest])
 
   useResize(frame, syncWithFrame)
   useEdgeLoading(frame, rows, latest)
