@@ -10,6 +10,7 @@ import type { GroupDetail } from '../../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../../monitoring/diagnosis/groups/diagnose-group.ts'
 import { silenceMinMs } from '../../../monitoring/diagnosis/inputs/silence-rule.ts'
 import { fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
+import { listAffectedGroups } from '../../../shared/group-findings.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
 import { lookUpOffsets } from '../../kafka/groups/read-groups.ts'
@@ -126,12 +127,11 @@ async function hasSilentTopic(client: KafkaClient, rows: readonly GroupTopicLag[
 /** The groups for which the app has findings, even if they have no lag. */
 export async function listGroupsWithFindings(app: AppCalls | undefined): Promise<ReadonlySet<string>> {
   const findings = (await app?.call('findings.recent', { connection: app.connection }).catch(() => undefined)) ?? []
-  return new Set(findings.flatMap(listAffectedGroups))
+  return new Set(findings.map(withGroups).flatMap(listAffectedGroups))
 }
 
-/** Returns the group that a finding is about. A finding about something else counts for its related groups, unless it is only a hint. */
-function listAffectedGroups({ about, groups, level }: Finding): readonly string[] {
-  if (about.kind === 'group') return [about.group]
-  // An app of an earlier release sends no groups.
-  return level === 'hint' ? [] : (groups ?? [])
-}
+/** An app of an earlier release sends no groups. */
+const withGroups = (finding: Finding): Finding => ({
+  ...finding,
+  groups: finding.groups ?? (finding.about.kind === 'group' ? [finding.about.group] : []),
+})
