@@ -1,5 +1,7 @@
 // Builds the template of the desktop app's menu bar from the table of commands and the app's current state.
+import { isDeepStrictEqual } from 'node:util'
 import type { ContextMenuParams, MenuItemConstructorOptions } from 'electron'
+import type { Watched } from '../base/scheduling/watch.ts'
 import type { LocalBrokerView } from '../contract/views/local-cluster.ts'
 import { listShortcuts } from '../shared/commands/shortcuts.ts'
 import { type CommandId, commands, listMenuGroup, type MenuGroup } from '../shared/commands/table.ts'
@@ -157,11 +159,27 @@ const tabItems = (state: MenuState, actions: MenuActions): Items => [
   ...commandItems(state, actions, 'tab/arrange', 'tab/split', 'tab/close'),
 ]
 
+type BrokerStates = readonly Pick<LocalBrokerView, 'state' | 'restart'>[]
+
 /** A broker that is waiting to be restarted can be stopped too, because stopping cancels the restart. */
-export const toClusterMenuState = (brokers: readonly Pick<LocalBrokerView, 'state' | 'restart'>[]): MenuState['cluster'] => ({
+export const toClusterMenuState = (brokers: BrokerStates): MenuState['cluster'] => ({
   canStart: brokers.some(({ state }) => state === 'stopped' || state === 'failed'),
   canStop: brokers.some(({ state, restart }) => state === 'running' || state === 'starting' || restart === 'pending'),
 })
+
+/** Calls `onChange` only when an item has to be enabled or disabled, because rebuilding the menu bar blocks the main process. */
+export async function watchClusterMenu(
+  cluster: Pick<Watched<{ readonly brokers: BrokerStates }>, 'value' | 'read'>,
+  onChange: () => void,
+  signal: AbortSignal,
+): Promise<void> {
+  let shown = toClusterMenuState(cluster.value.brokers)
+  for await (const { brokers } of cluster.read(signal)) {
+    const current = toClusterMenuState(brokers)
+    if (!isDeepStrictEqual(current, shown)) onChange()
+    shown = current
+  }
+}
 
 const clusterItems = (state: MenuState, actions: MenuActions): Items => [
   { label: 'Start All Brokers', enabled: state.cluster?.canStart === true, click: actions.startCluster },

@@ -8,6 +8,7 @@ import type { SecondInstanceRequests } from './single-instance.ts'
 import { knownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import { CloseBehaviour } from './close-behaviour.ts'
+import { watchClusterMenu } from './menu.ts'
 import { refreshMenus } from './menu-actions.ts'
 import { attachPageMenus } from './page-menus.ts'
 import { withRecentConnection, type DesktopStateStore } from './desktop-state.ts'
@@ -76,7 +77,7 @@ export function runWindow(parts: WindowParts): void {
   parts.secondInstances.onRequest(
     request => void handleSecondInstance(request, { running, window, connections, args: parts.request.args }),
   )
-  void watchBrokerStates(running, updateMenus)
+  if (running.cluster !== undefined) void watchClusterMenu(running.cluster.host.view, updateMenus, new AbortController().signal)
 }
 
 /** The check repeats, because the app may stay open for weeks, or start without a network. */
@@ -118,15 +119,4 @@ const createRestartPrompt = (version: string, address: string | undefined) => ({
 function findClusterAddress({ cluster }: RunningApp): string | undefined {
   const view = cluster?.host.view.value
   return view !== undefined && ['running', 'starting'].includes(view.state) ? view.bootstrap : undefined
-}
-
-/** Calls `onChange` when a broker starts or stops, to update the menu. */
-async function watchBrokerStates({ cluster }: RunningApp, onChange: () => void): Promise<void> {
-  if (cluster === undefined) return
-  let previousState: string | undefined
-  for await (const { brokers } of cluster.host.view.read(new AbortController().signal)) {
-    const state = brokers.map(broker => `${broker.state} ${broker.restart}`).join()
-    if (state !== previousState) onChange()
-    previousState = state
-  }
 }

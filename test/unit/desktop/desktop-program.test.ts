@@ -3,11 +3,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openAppLog, withoutSecrets } from '../../../src-main/base/process/app-log.ts'
+import { watched } from '../../../src-main/base/scheduling/watch.ts'
 import { connectionHash, connectionIn } from '../../../src-main/desktop/shown-connection.ts'
 import { handleSecondInstance, type SecondInstanceContext } from '../../../src-main/desktop/second-instance.ts'
 import { asRoot, commandScript, newIssueUrl } from '../../../src-main/desktop/help-menu.ts'
 import { knownConnections } from '../../../src-main/desktop/known-connections.ts'
-import { emptyMenus, menuTemplate, toClusterMenuState, type MenuActions, type MenuState } from '../../../src-main/desktop/menu.ts'
+import {
+  emptyMenus,
+  menuTemplate,
+  toClusterMenuState,
+  watchClusterMenu,
+  type MenuActions,
+  type MenuState,
+} from '../../../src-main/desktop/menu.ts'
 import { isNewer } from '../../../src-main/base/process/installation.ts'
 import { isCheckDue, parseReleaseVersion } from '../../../src-main/desktop/updates.ts'
 import type { DesktopState } from '../../../src-main/desktop/desktop-state.ts'
@@ -242,6 +250,25 @@ describe('the menus', () => {
   ] as const)('enable starting and stopping of brokers that are %j', (states, enabled) => {
     const items = itemsOf({ cluster: toClusterMenuState(states.map(brokerState => ({ state: brokerState }))) })
     expect(items.filter(({ label }) => label?.endsWith('All Brokers')).map(item => item.enabled)).toEqual(enabled)
+  })
+  it('are rebuilt only once while three brokers start', async () => {
+    const toView = (...states: ('stopped' | 'starting' | 'running')[]) => ({ brokers: states.map(it => ({ state: it })) })
+    const cluster = watched(toView('stopped', 'stopped', 'stopped'))
+    const rebuilt: unknown[] = []
+    const ended = new AbortController()
+    onTestFinished(() => ended.abort())
+    void watchClusterMenu(cluster, () => rebuilt.push(cluster.value), ended.signal)
+    const views = [
+      toView('starting', 'starting', 'starting'),
+      toView('running', 'starting', 'starting'),
+      toView('running', 'running', 'running'),
+      toView('running', 'running', 'stopped'),
+    ]
+    for (const view of views) {
+      cluster.set(view)
+      await new Promise(resolve => setImmediate(resolve))
+    }
+    expect(rebuilt).toEqual([views[0], views[3]])
   })
   it('mention versions only if there is a release page', () => {
     const labels = (changes: Partial<MenuState>) => itemsOf(changes).map(({ label }) => label)
