@@ -8,7 +8,7 @@ import { readPackageInfo, type PackageInfo } from '../base/process/installation.
 import { printError, endWith, messageOf, onComplaint } from '../base/process/process-end.ts'
 import { printStackInDevelopment } from '../base/process/development.ts'
 import { openAppLog, type AppLog } from '../base/process/app-log.ts'
-import { brokersInThreads, brokerThreadEntry } from '../local-cluster/brokers/broker-thread.ts'
+import { brokersInThreads, brokerThreadEntry, prepareInStages } from '../local-cluster/brokers/broker-thread.ts'
 import { defaultBrokers } from '../local-cluster/cluster-shape.ts'
 import { parseOpenTarget } from '../connections/open-target.ts'
 import { isPageLink, toLinkHash } from '../shared/cluster-link.ts'
@@ -155,8 +155,10 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
     remember: (isClusterStopped: boolean) => session.change({ isClusterStopped }),
   }
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
-  // Load the brokers' code on other cores while Electron starts.
-  if (options.open === undefined && !stopMemory.wasStopped) threads.prepare(options.brokers ?? defaultBrokers)
+  // One broker's thread loads beside the page; more would slow the page down. The others load beside the rest of the app.
+  const pageLoaded = deferred<void>()
+  const startsCluster = options.open === undefined && !stopMemory.wasStopped
+  const prepared = prepareInStages(threads, startsCluster ? (options.brokers ?? defaultBrokers) : 0, pageLoaded.promise)
   await app.whenReady()
   // Restrict what pages may do before the first one loads.
   confinePages(hash => window.openAnother(hash))
@@ -167,6 +169,8 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
   const window = mainWindow({ files, stateStore, projectName, instanceName: toInstanceName(request, dataDirectory) }, session)
   await showWindowAndWait(window, await findInitialHash(request))
   if (isEnding()) return
+  pageLoaded.resolve()
+  await prepared
   const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
   const showNotification = createSystemNotifier(window, files.icon)
   const opened = await openDesktop({

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { expect, it } from 'vitest'
-import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/brokers/broker-thread.ts'
+import { deferred } from '../../src-main/base/scheduling/async.ts'
+import { brokersInThreads, brokerThreadEntry, prepareInStages } from '../../src-main/local-cluster/brokers/broker-thread.ts'
 import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const entry = join(projectFolder, 'out', 'main', brokerThreadEntry)
@@ -40,4 +41,18 @@ it('unused prepared threads end when they are discarded; a broker uses a prepare
   } finally {
     process.off('worker', note)
   }
+})
+
+it.each([
+  [3, [1, 'page loaded', 3]],
+  [0, [0, 'page loaded', 0]],
+])('at most one of %i threads is prepared before the page has loaded', async (count, expected) => {
+  const steps: unknown[] = []
+  const pageLoaded = deferred<void>()
+  const prepared = prepareInStages({ prepare: total => void steps.push(total) }, count, pageLoaded.promise)
+  await new Promise(resolve => setImmediate(resolve))
+  steps.push('page loaded')
+  pageLoaded.resolve()
+  await prepared
+  expect(steps).toEqual(expected)
 })

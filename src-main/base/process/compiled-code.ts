@@ -42,8 +42,13 @@ export function runWithCompiledCode(entry: string, folder: string, onUncached: (
   return load(entry)
 }
 
+interface BundleOptions {
+  /** Other threads are about to run the same bundle. The desktop app then also saves missing caches as soon as it has loaded. */
+  readonly isShared?: boolean
+}
+
 /** Runs the bundle `name` of the build folder `mainFolder` in this thread. Saves missing caches shortly after the start, and at exit. */
-export function runBundle(mainFolder: string, name: string): unknown {
+export function runBundle(mainFolder: string, name: string, { isShared = false }: BundleOptions = {}): unknown {
   // Only the desktop app sets this cache folder. Otherwise, the caches are kept next to the build folder.
   const desktopFolder = getEnvironmentData('compiledFolder') as string | undefined
   const folder = desktopFolder ?? join(mainFolder, '..', 'compiled')
@@ -52,10 +57,12 @@ export function runBundle(mainFolder: string, name: string): unknown {
   const saveDelaysMs = desktopFolder === undefined ? [250, 500, 1_000, 3_000] : [5_000]
   const cacheSavers: SaveCache[] = []
   process.once('exit', () => cacheSavers.map(save => save()))
-  return runWithCompiledCode(join(mainFolder, name), folder, save => {
+  const exports = runWithCompiledCode(join(mainFolder, name), folder, save => {
     cacheSavers.push(save)
     for (const afterMs of saveDelaysMs) setTimeout(save, afterMs).unref()
   })
+  if (isShared && desktopFolder !== undefined) for (const save of cacheSavers) save()
+  return exports
 }
 
 /** Compiles a file, with its cache if there is one. Returns the module as a function, wrapped in the same way as by Node's own loader. */

@@ -118,6 +118,20 @@ export function brokersInThreads(
   }
 }
 
+/**
+ * Prepares one thread now, and the others when `rest` resolves. If there is no code cache yet, the first thread saves one meanwhile, so
+ * the brokers' code is compiled only once.
+ */
+export async function prepareInStages(
+  threads: Pick<BrokerThreads, 'prepare'>,
+  count: number,
+  rest: Promise<void>,
+): Promise<void> {
+  threads.prepare(Math.min(count, 1))
+  await rest
+  threads.prepare(count)
+}
+
 function takePrepared(prepared: Set<Worker>): Worker | undefined {
   const [worker] = prepared
   if (worker === undefined) return undefined
