@@ -1,8 +1,16 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Worker } from 'node:worker_threads'
-import { expect, it } from 'vitest'
+import { setEnvironmentData, Worker } from 'node:worker_threads'
+import { expect, it, onTestFinished } from 'vitest'
+import { rpcClient } from '../../src-main/base/process/thread-rpc.ts'
 import { deferred } from '../../src-main/base/scheduling/async.ts'
-import { brokersInThreads, brokerThreadEntry, prepareInStages } from '../../src-main/local-cluster/brokers/broker-thread.ts'
+import {
+  brokersInThreads,
+  brokerThreadEntry,
+  prepareInStages,
+  type BrokerThreadMethods,
+} from '../../src-main/local-cluster/brokers/broker-thread.ts'
 import { projectFolder } from '../helpers/app/serve-process.ts'
 
 const entry = join(projectFolder, 'out', 'main', brokerThreadEntry)
@@ -55,4 +63,17 @@ it.each([
   pageLoaded.resolve()
   await prepared
   expect(steps).toEqual(expected)
+})
+
+it("in the desktop app, a broker's thread saves its code cache for the others before it serves a call", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
+  setEnvironmentData('compiledFolder', folder)
+  const worker = new Worker(entry)
+  onTestFinished(async () => {
+    setEnvironmentData('compiledFolder', undefined as never)
+    await worker.terminate()
+    rmSync(folder, { recursive: true })
+  })
+  await rpcClient<BrokerThreadMethods>(worker).call('ping')
+  expect(readdirSync(folder)).toContainEqual(expect.stringMatching(/^broker-code/))
 })

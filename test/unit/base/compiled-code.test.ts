@@ -1,9 +1,8 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setEnvironmentData } from 'node:worker_threads'
-import { expect, it, onTestFinished, vi } from 'vitest'
-import { runBundle, runWithCompiledCode } from '../../../src-main/base/process/compiled-code.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { runWithCompiledCode } from '../../../src-main/base/process/compiled-code.ts'
 
 function program() {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -32,22 +31,6 @@ it('reuses what an earlier run compiled and saved', () => {
   expect(first.exports).toEqual({ answer: 'größe …' })
   first.save?.()
   expect(run('größe …')).toEqual({ exports: { answer: 'größe …' }, save: undefined })
-})
-
-it.each([true, false])('the desktop app saves a cache right after loading only if the bundle is shared: %s', isShared => {
-  const { folder, compiled, run } = program()
-  run('one')
-  setEnvironmentData('compiledFolder', compiled)
-  // The later saves would recreate the folder after the test.
-  vi.useFakeTimers()
-  const onExit = vi.spyOn(process, 'once').mockReturnValue(process)
-  onTestFinished(() => {
-    onExit.mockRestore()
-    vi.useRealTimers()
-    setEnvironmentData('compiledFolder', undefined as never)
-  })
-  expect(runBundle(folder, 'program.cjs', { isShared })).toEqual({ answer: 'one' })
-  expect(existsSync(compiled)).toBe(isShared)
 })
 
 it('recompiles when the source has changed, even if its length is the same', () => {
