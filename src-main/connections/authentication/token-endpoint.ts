@@ -168,7 +168,7 @@ async function sendThroughProxy(url: URL, request: TokenRequest): Promise<TokenR
 }
 
 async function sendRequest(url: URL, { headers, form, caPem }: TokenRequest, proxy?: ProxyVariables): Promise<TokenResponse> {
-  const undici = await import('undici')
+  const undici = await import('../http/undici-parts.ts')
   const tls = url.protocol === 'https:' ? { secureContext: await secureContextOf(caPem === null ? {} : { caPem }) } : {}
   const connect = { ...tls, ...addressFallbackOptions(timeoutMs) }
   const dispatcher =

@@ -158,7 +158,7 @@ async function send(
           body: typeof body === 'string' ? body : JSON.stringify(body),
         }
   const sendOnce = async () => {
-    const { request } = await import('undici')
+    const { request } = await import('./undici-parts.ts')
     const response = await request(url, {
       ...requestFields,
       dispatcher,

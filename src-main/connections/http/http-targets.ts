@@ -76,7 +76,7 @@ type Environment = Readonly<Record<string, string | undefined>>
  */
 export async function httpTargets(address: HttpAddress, environment: Environment = process.env): Promise<readonly HttpTarget[]> {
   // Loaded on the first request, because most connections have no REST service.
-  const { Agent, buildConnector, EnvHttpProxyAgent, ProxyAgent } = await import('undici')
+  const { Agent, buildConnector, EnvHttpProxyAgent, ProxyAgent } = await import('./undici-parts.ts')
   const socketOptions = { ...(await buildTlsOptions(address)), timeout: connectTimeoutMs }
   const agentOptions = {
     connect: socketOptions,

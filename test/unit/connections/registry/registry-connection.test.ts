@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { createRequire } from 'node:module'
 import { connect, createServer as createTcpServer } from 'node:net'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -43,6 +44,13 @@ describe('requests to a registry are sent', () => {
     const registry = await mockRegistry([])
     await ask(registry.url, { token: 't0', logicalCluster: 'lsrc-1', identityPool: 'pool-2' })
     expect(registry.requests[0]?.headers).toMatchObject({ 'target-sr-cluster': 'lsrc-1', 'confluent-identity-pool-id': 'pool-2' })
+  })
+
+  it('without loading all of undici', async () => {
+    await ask((await mockRegistry()).url)
+    const { cache, resolve } = createRequire(import.meta.url)
+    expect(Object.keys(cache)).toContain(resolve('undici/lib/dispatcher/agent.js'))
+    expect(Object.keys(cache)).not.toContain(resolve('undici'))
   })
 
   it('below the path of its address', async () => {
