@@ -46,7 +46,8 @@ export class RegistryHints {
     const candidates = recordsToCheck.flatMap(record => {
       const bytes = record[this.#part]
       if (bytes === null || bytes.length === 0) return []
-      return this.#mayBeAvro(bytes, record) && !hasSchema(bytes, record) ? [bytes] : []
+      // Detecting a format is slowest for values with a schema, which every detector tries and rejects.
+      return !hasSchema(bytes, record) && this.#mayBeAvro(bytes, record) ? [bytes] : []
     })
     await this.subject.sample(candidates)
   }

@@ -4,6 +4,7 @@ import { HttpError } from '../../../../src-main/connections/http/http-error.ts'
 import { schemaStore } from '../../../../src-main/connections/registry/schema-store.ts'
 import type { CustomDecoder } from '../../../../src-main/formats/decoders/custom/custom-decoder.ts'
 import { type ChosenDecoder, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import { RegistryHints } from '../../../../src-main/formats/decoders/registry-hints.ts'
 import type { LogHeader } from '../../../../src-main/formats/log-record.ts'
 
 const schemaWith = (...fields: readonly (readonly [string, string])[]) =>
@@ -31,7 +32,7 @@ function setUp(versions: string[], value: ChosenDecoder, custom?: CustomDecoder)
   const decoding = newDecoding({ topic: 'orders', key: 'auto', value, schemas, custom: custom && (() => custom) })
   const prepare = (values: readonly Uint8Array[], headers: readonly LogHeader[] = []) =>
     decoding.prepare(values.map(bytes => ({ key: null, value: bytes, headers })))
-  return { decoding, prepare, requests, clock }
+  return { decoding, prepare, requests, clock, schemas }
 }
 
 describe('bare Avro', () => {
@@ -51,6 +52,19 @@ describe('bare Avro', () => {
     expect(requests).toEqual([])
     await prepare([Buffer.from('0102030405', 'hex')])
     expect(decoding.hints()).toEqual([])
+  })
+
+  it('is ruled out for a value with a schema before its format is detected', async () => {
+    const hints = new RegistryHints(setUp([second], 'auto').schemas, 'orders', 'value')
+    const readProperties = new Set<string | symbol>()
+    const value = new Proxy(ofSecond, {
+      get(target, name) {
+        readProperties.add(name)
+        return Reflect.get(target, name) as unknown
+      },
+    })
+    await hints.learn([{ key: null, value, headers: [] }], () => true)
+    expect([...readProperties]).toEqual(['length'])
   })
 
   it('is read with the newest version that fits, also one that is registered later', async () => {
