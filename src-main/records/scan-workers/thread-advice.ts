@@ -12,6 +12,8 @@ const searchShareMin = 0.3
 const warmUpMs = 2_000
 /** A thread spends up to a second on compiling the decoders again, so it pays only if this much work remains for it. */
 const workPerThreadMs = 4_000
+/** Reading the load is a system call, and a scan of small batches has thousands of steps per second. */
+const searchPerSampleMs = 20
 
 type Sample = ReturnType<ReadLoad> & Pick<ScanPace, 'offsetsDone' | 'searchMs'>
 
@@ -39,7 +41,10 @@ class SlidingWindow {
 export function createThreadAdvice(readLoad: ReadLoad): (pace: ScanPace) => number {
   let lastAddition: Sample = { ...readLoad(), offsetsDone: 0, searchMs: 0 }
   let load = new SlidingWindow(lastAddition)
+  let nextSampleAtMs = searchPerSampleMs
   return ({ threadCount, offsetsDone, offsetsLeft, searchMs }) => {
+    if (searchMs < nextSampleAtMs) return threadCount
+    nextSampleAtMs = searchMs + searchPerSampleMs
     const now = { ...readLoad(), offsetsDone, searchMs }
     load.advance(now)
     if (Math.min(searchMs - lastAddition.searchMs, now.cpuMs - lastAddition.cpuMs) < warmUpMs) return threadCount

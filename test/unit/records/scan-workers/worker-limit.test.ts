@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { readLoad } from '../../../../src-main/records/scan-workers/node-scan-threads.ts'
 import { createThreadAdvice } from '../../../../src-main/records/scan-workers/thread-advice.ts'
 import {
@@ -110,6 +110,13 @@ describe('another thread', () => {
     const scanSeconds = [0.1, 3, 5.9, 6, 9.9, 10]
     expect(scanSeconds.map(seconds => advise({ offsetsTotal: seconds * 100_000, slowdown }))).toEqual([0, 0, 0, 1, 1, 2])
     expect(advise({ stepsMax: 39, slowdown })).toBe(0)
+  })
+
+  it('is considered without reading the load at every short step', () => {
+    const readIdleLoad = vi.fn(() => ({ nowMs: 0, busyMs: 0, cpuMs: 0 }))
+    const getAdvice = createThreadAdvice(readIdleLoad)
+    for (let step = 1; step <= 100; step++) getAdvice({ threadCount: 0, offsetsDone: step, offsetsLeft: 1_000, searchMs: step })
+    expect(readIdleLoad).toHaveBeenCalledTimes(6)
   })
 
   it('is not added if the network delivers in bursts', () => {
