@@ -5,6 +5,8 @@ import { createDispatcher } from '../../base/calls/dispatcher.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { servePort } from '../../base/calls/serve-port.ts'
 import { toFailure, badInput } from '../../base/failures.ts'
+// The dispatcher would load the contract during the first call, but a worker is usually started ahead of that.
+import '../../contract/contract.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { Port, ToMain, ToWindow } from '../../contract/messages.ts'
 import { holdsBytes } from '../../contract/wire-format.ts'
