@@ -54,8 +54,8 @@ export interface TrafficQueries {
   author(record: RecordCoordinates): ClientIdentity | null
   /** Returns who produced, fetched and committed one record, or all records if `query` is null. */
   history(query: HistoryQuery | null): TrafficHistory
-  /** Reading full tables at once would block a broker for a third of a second, so they are read in this many pages. */
-  pageCount(): number
+  /** Reading full tables at once would block a broker for a third of a second, so they are read in `pageCount` pages. */
+  firstActivityPage(scope: Scope): { readonly activity: ClientActivity; readonly pageCount: number }
   /** `mergeActivity` puts the pages together. */
   activityPage(scope: Scope, page: TablePage): ClientActivity
   produceAttempts(): ProduceAttempts[]
@@ -231,8 +231,9 @@ export class Traffic implements TrafficQueries {
     return query === null ? fullHistory : selectHistory(fullHistory, query)
   }
 
-  pageCount(): number {
-    return 1 + Math.floor(this.#trackers.countRowsOfLargeTables() / rowsPerPage)
+  firstActivityPage(scope: Scope): TrafficResult<'firstActivityPage'> {
+    const pageCount = 1 + Math.floor(this.#trackers.countRowsOfLargeTables() / rowsPerPage)
+    return { activity: this.activityPage(scope, { index: 0, count: pageCount }), pageCount }
   }
 
   activityPage(scope: Scope, page: TablePage): ClientActivity {

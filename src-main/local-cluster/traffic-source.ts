@@ -30,9 +30,11 @@ export async function fetchActivityInPages(
   scope: Scope,
   timeoutMs: number,
 ): Promise<ClientActivity | undefined> {
-  const count = (await queryTrafficSource<'pageCount'>(source, { name: 'pageCount', args: [] }, timeoutMs)) ?? 0
-  const pages: ClientActivity[] = []
-  for (let index = 0; index < count; index += 1) {
+  const first = await queryTrafficSource<'firstActivityPage'>(source, { name: 'firstActivityPage', args: [scope] }, timeoutMs)
+  if (first === undefined) return undefined
+  const { activity, pageCount: count } = first
+  const pages = [activity]
+  for (let index = 1; index < count; index += 1) {
     const page = await queryTrafficSource<'activityPage'>(
       source,
       { name: 'activityPage', args: [scope, { index, count }] },
@@ -41,8 +43,7 @@ export async function fetchActivityInPages(
     if (page === undefined) return undefined
     pages.push(page)
   }
-  const [first] = pages
-  return first === undefined || count === 1 ? first : await mergeActivityInSteps(pages, first.asOfMs)
+  return count === 1 ? activity : await mergeActivityInSteps(pages, activity.asOfMs)
 }
 
 /** Large tables are merged one at a time, so that the main thread is never blocked for long. */

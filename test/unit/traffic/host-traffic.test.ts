@@ -10,12 +10,16 @@ import { createFakeTraffic } from '../../helpers/fakes/fake-traffic.ts'
 function fakeHost() {
   const clock = createFakeTraffic()
   let next = createFakeTraffic()
+  let queryCount = 0
   const run: RunBroker = () => {
     const { traffic } = next
     const handle: Partial<BrokerHandle> = {
       ended: new Promise(() => undefined),
       kill: () => Promise.resolve(),
-      queryTraffic: question => Promise.resolve(runTrafficQuery(traffic, question)),
+      queryTraffic: query => {
+        queryCount += 1
+        return Promise.resolve(runTrafficQuery(traffic, query))
+      },
     }
     return handle as BrokerHandle
   }
@@ -29,7 +33,7 @@ function fakeHost() {
   }
   const requestsOf = async (clientId: string) =>
     (await host.traffic.activity('all')).clients.find(it => it.clientId === clientId)?.counts.requests.total
-  return { start, requestsOf, traffic: host.traffic, pass: clock.pass }
+  return { start, requestsOf, traffic: host.traffic, pass: clock.pass, countQueries: () => queryCount }
 }
 
 it('counts a request once, whether its broker is killed just before or just after the query', async () => {
@@ -59,15 +63,20 @@ it('drops the activity of the oldest stopped brokers', async () => {
   expect([await requestsOf('1-0'), await requestsOf('2-0')]).toEqual([undefined, 1])
 })
 
+it('fetches small tables with one query for each broker', async () => {
+  const { start, requestsOf, countQueries } = fakeHost()
+  for (const brokerId of [1, 2, 3]) start(brokerId, 5)
+  expect([await requestsOf('2-4'), countQueries()]).toEqual([1, 3])
+})
+
 it('fetches large tables in pages, with each row exactly once', async () => {
   const { start, traffic } = fakeHost()
   const { played } = start(1, 0)
   for (let index = 0; index < 2_500; index += 1)
     played.connect(`client-${index}`).ask(initProducerId, 2, { transactionalId: `id-${index}` })()
   const [whole, paged] = [played.traffic.activity('all'), await traffic.activity('all')]
-  const count = played.traffic.pageCount()
 
-  expect(played.traffic.activityPage('all', { index: 0, count }).transactionalIds.length).toBeLessThan(1_000)
+  expect(played.traffic.firstActivityPage('all').activity.transactionalIds.length).toBeLessThan(1_000)
   expect(paged.transactionalIds.map(it => it.counts.inits.total)).toEqual(whole.transactionalIds.map(() => 1))
   expect([paged.clients.length, paged.forgotten]).toEqual([whole.clients.length, whole.forgotten])
 })
