@@ -66,6 +66,8 @@ export class SchemaLog {
       'auto.offset.reset': 'earliest',
       'isolation.level': 'read_committed',
       'allow.auto.create.topics': false,
+      // A new record ends the wait at once, so a long one only spares an idle cluster its empty fetches.
+      'fetch.max.wait.ms': pollMs,
     })
   }
 

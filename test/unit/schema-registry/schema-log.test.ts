@@ -23,7 +23,7 @@ async function openLog(subjects: readonly string[], options?: ConstructorParamet
   await log.open()
   for (const subject of subjects) await produce(subject)
   await log.catchUp()
-  return { log, state, admin, produce, deleteTopic }
+  return { cluster, log, state, admin, produce, deleteTopic }
 }
 
 it('keeps its state before a write, unless the topic was deleted', async () => {
@@ -57,6 +57,11 @@ it('follows a shorter recreated topic without a write', async () => {
   await deleteTopic()
   await produce('new')
   await expect.poll(() => state.contents()).toEqual([modeOf('new')])
+})
+
+it('lets the broker hold an empty fetch for seconds, instead of repeating it twice a second', async () => {
+  const { cluster } = await openLog(['old'])
+  expect(cluster.broker(1)?.traffic.activity('all').consumed).toMatchObject([{ maxWaitMs: 5_000 }])
 })
 
 it('reports and reverts a cleanup policy that would delete schemas', async () => {
