@@ -1,7 +1,9 @@
 import { act, fireEvent, screen, waitFor } from '@testing-library/react'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import * as topicMessages from '../../src-renderer/app/topic/topic-messages.tsx'
 import { TopicPage } from '../../src-renderer/app/topic/topic-page.tsx'
 import { reloadConnection } from '../../src-renderer/bridge/bridge.ts'
+import { invalidateAll } from '../../src-renderer/bridge/call-cache.ts'
 import { importFile } from '../../src-renderer/navigation/import-file.ts'
 import { findTab } from '../../src-renderer/navigation/tab-layout.ts'
 import * as tabs from '../../src-renderer/navigation/tabs.ts'
@@ -64,6 +66,18 @@ it('checks for dead-letter records only when it is no longer waiting for the fir
   bridge.respond({ 'records.open': failWith({ code: 'BAD_INPUT', message: 'no such partition' }) })
   act(() => tabs.openPage({ ...orders, at: { kind: 'record', partition: 0, offset: 1 } }))
   await waitFor(() => expect(bridge.inputs('deadLetters.probe')).toHaveLength(1))
+})
+
+it('does not render the records again when the details of the topic are refreshed', async () => {
+  const listRenders = vi.spyOn(topicMessages, 'TopicMessages')
+  onTestFinished(() => listRenders.mockRestore())
+  const { bridge } = await openSearch()
+  expect(listRenders).toHaveBeenCalled()
+  listRenders.mockClear()
+  bridge.respond({ 'topics.detail': { ...describeTopic('orders', 7), topicId: 'first' } })
+  act(invalidateAll)
+  await screen.findByTitle(/7 partitions/)
+  expect(listRenders).not.toHaveBeenCalled()
 })
 
 it('keeps searching in an unmounted tab, independently of another tab of the topic, until it is closed', async () => {

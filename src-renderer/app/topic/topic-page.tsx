@@ -1,4 +1,4 @@
-import { useCallback, useEffect, useState, type ReactNode } from 'react'
+import { memo, useCallback, useEffect, useState, type ReactNode } from 'react'
 import { ActiveTab, useIsActiveTab } from '../../bridge/active.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useStream } from '../../bridge/use-stream.ts'
@@ -67,15 +67,7 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
         {(view === 'partitions' || view === 'consumers') && <TopicClients connection={connection} topic={topic} />}
         {(view === 'messages' || view === 'keys') && <ScanCache connection={connection} topic={topic} />}
         <ListStatusContext value={reportListStatus}>
-          <KeepMounted key={`messages ${timesRecreated}`} isShown={view === 'messages'}>
-            <TopicMessages route={route} />
-          </KeepMounted>
-          <KeepMounted key={`keys ${timesRecreated}`} isShown={view === 'keys'}>
-            <TopicKeysPane route={route} />
-          </KeepMounted>
-          <KeepMounted key={`letters ${timesRecreated}`} isShown={view === 'dead-letters'}>
-            <TopicDeadLetters connection={connection} topic={topic} />
-          </KeepMounted>
+          <RecordViews key={timesRecreated} route={route} />
         </ListStatusContext>
         {(view === 'partitions' || view === 'config') && <RecentEventsStrip connection={connection} filter={{ topic }} />}
         {view === 'partitions' && <PartitionsView connection={connection} topic={topic} partition={route.part?.partition} />}
@@ -89,6 +81,24 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
     </div>
   )
 }
+
+/** Memoized, because each poll of the topic's details re-renders the page. */
+const RecordViews = memo(function RecordViews({ route }: { readonly route: TopicRoute }) {
+  const { connection, topic, view } = route
+  return (
+    <>
+      <KeepMounted isShown={view === 'messages'}>
+        <TopicMessages route={route} />
+      </KeepMounted>
+      <KeepMounted isShown={view === 'keys'}>
+        <TopicKeysPane route={route} />
+      </KeepMounted>
+      <KeepMounted isShown={view === 'dead-letters'}>
+        <TopicDeadLetters connection={connection} topic={topic} />
+      </KeepMounted>
+    </>
+  )
+})
 
 const useTopicDiagnosis = ({ connection, topic }: TopicRoute) =>
   useCall('findings.topic', { connection, topic }, { refreshMs: 2_000 }).data
