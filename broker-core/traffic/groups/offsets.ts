@@ -49,6 +49,8 @@ interface CommittedOffset {
   readonly missingMs: number
   /** When a commit last covered all delivered records. 0 if none has, or if another broker leads the partition. */
   readonly completeMs: number
+  /** The client's first commit. Null before any. */
+  readonly firstCommit: { readonly offset: number; readonly atMs: number } | null
   /** The offset that was known until the latest committing connection, `connectionId`, made its first commit. Null before any commit. */
   readonly replaced: {
     readonly offset: number
@@ -162,6 +164,7 @@ export class OffsetTracker {
         if (previousOffset >= 0) advancedBy += Math.max(0, committedOffset - previousOffset)
         if (committedOffset < previousOffset && committedOffset >= 0) row.tallies.backwards.add(nowMs)
         const committed = this.#storeOffset(row, partitionIndex, committedOffset, nowMs)
+        committed.firstCommit ??= { offset: committedOffset, atMs: nowMs }
         const connectionId = exchange.connection.id
         if (committed.replaced?.connectionId !== connectionId)
           committed.replaced = { offset: previousOffset, sinceMs, untilMs: nowMs, connectionId }
@@ -188,7 +191,7 @@ export class OffsetTracker {
   #storeOffset(row: OffsetRow, partition: number, offset: number, nowMs: number) {
     let committed = row.partitions.get(partition)
     if (committed === undefined) {
-      committed = { offset, sinceMs: nowMs, resumedAt: [], missingMs: 0, completeMs: 0, replaced: null }
+      committed = { offset, sinceMs: nowMs, resumedAt: [], missingMs: 0, completeMs: 0, firstCommit: null, replaced: null }
       row.partitions.set(partition, committed)
       this.table.grew(1)
     }

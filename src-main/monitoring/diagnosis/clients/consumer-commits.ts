@@ -43,8 +43,13 @@ export const commitOffByOne: Check = context =>
     const consumed = findConsumedTopic(context, row)
     const { atLastRecord: offByOneCommits, afterLastRecord: correctCommits } = row.counts
     if (consumed === undefined || hasEverOccurred(correctCommits)) return []
-    const shortCommits = findShortCommits(context, row, consumed)
-    if (!keepsCommittingOffByOne(row) && shortCommits.length === 0) return []
+    const partitions = pairCommitsWithPositions(row, consumed)
+    // librdkafka fetches and commits in the background, so a correct application is one short whenever it has yet to finish a record.
+    const mayBeProcessing =
+      identifyLibrary(context.clientOf(row))?.library === 'librdkafka' && !partitions.some(hasCommittedFirstRecord)
+    const isHabit = !mayBeProcessing && keepsCommittingOffByOne(row)
+    const shortCommits = findShortCommits(context, row, partitions, mayBeProcessing)
+    if (!isHabit && shortCommits.length === 0) return []
     const [firstShort] = shortCommits
     const example =
       firstShort &&
@@ -52,7 +57,7 @@ export const commitOffByOne: Check = context =>
     return clientDraft([context.clientOf(row)], {
       id: 'commit-off-by-one',
       sharedCause: `${row.groupId} ${row.topic}`,
-      harmless: keepsCommittingOffByOne(row)
+      harmless: isHabit
         ? 'This is harmless if the application adds 1 to the committed offset when it resumes.'
         : 'It may also still be processing the last record.',
       sentence: `${row.groupId} commits the last offset instead of offset + 1.`,
@@ -79,6 +84,14 @@ const isOneShort = ({ offset, position }: CommitAndPosition): boolean => offset 
 
 const isCorrect = ({ offset, position }: CommitAndPosition): boolean => offset >= position.deliveredEnd
 
+/** A correct consumer's first commit is past the first record that it has received. */
+const hasCommittedFirstRecord = ({ firstCommit, position: { firstDelivery } }: CommitAndPosition): boolean =>
+  firstCommit !== null && firstCommit.offset === firstDelivery?.offset && firstCommit.atMs >= firstDelivery.atMs
+
+/** librdkafka leaves its group if the application does not poll for max.poll.interval.ms, so a member that outlasts this is polling. */
+const hasPolledSince = ({ end, lastMs, rebalanceTimeoutMs }: ObservedMember, sinceMs: number): boolean =>
+  end === null && lastMs - sinceMs >= (rebalanceTimeoutMs ?? Infinity) + survivedMs
+
 /** True too if nothing has been delivered. */
 const isAfterLastDelivery = (atMs: number, { deliveredMs }: CommitAndPosition['position']): boolean =>
   deliveredMs === null || atMs >= deliveredMs
@@ -87,18 +100,25 @@ const isAfterLastDelivery = (atMs: number, { deliveredMs }: CommitAndPosition['p
  * Finds the partitions whose commit is proven to be one too low. Returns none if the commit of any partition is correct.
  * A commit of 41 after the delivery of record 41 is no proof yet, because the consumer may still be processing that record.
  */
-function findShortCommits({ activity }: ClientContext, row: OffsetActivity, consumed: ConsumedTopic): CommitAndPosition[] {
-  const partitions = pairCommitsWithPositions(row, consumed)
+function findShortCommits(
+  { activity }: ClientContext,
+  row: OffsetActivity,
+  partitions: readonly CommitAndPosition[],
+  mayBeProcessing: boolean,
+): CommitAndPosition[] {
   if (partitions.some(isCorrect)) return []
   const shortPartitions = partitions.filter(isOneShort)
   // A consumer that closes may leave one prefetched record behind by chance, but hardly in every partition.
   const isShortEverywhere = partitions.length > 1 && shortPartitions.length === partitions.length
   const clientCommits = rowsOfGroup(activity.commits, row.groupId).filter(it => it.client === row.client)
   const lastCommitTimesMs = clientCommits.map(it => it.lastMs)
+  const members = rowsOfGroup(activity.members, row.groupId).filter(it => it.client === row.client)
+  const isStillProcessing = ({ sinceMs, position }: CommitAndPosition) =>
+    mayBeProcessing && position.isConnected && !members.some(it => hasPolledSince(it, Math.max(sinceMs, it.firstMs)))
   return shortPartitions.filter(partition =>
     isRedeliveredOnlyAfterRestarts(partition)
       ? hasSurvivedRedelivery(partition, lastCommitTimesMs)
-      : isFinalCommit(partition, activity.asOfMs, isShortEverywhere),
+      : !isStillProcessing(partition) && isFinalCommit(partition, activity.asOfMs, isShortEverywhere),
   )
 }
 
