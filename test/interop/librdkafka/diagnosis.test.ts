@@ -61,6 +61,7 @@ async function scene({ expect, onTestFinished }: TestContext, name: string) {
   return {
     ids,
     send,
+    stopProducing: () => clearInterval(timer),
     diagnosis,
     says: (pattern: RegExp) => expect.poll(said, patiently).toMatch(pattern),
     /** Until each of so many members has been seen to commit for a while. */
@@ -83,7 +84,7 @@ async function scene({ expect, onTestFinished }: TestContext, name: string) {
 const keepsUp = /^The group is keeping up\./
 
 // Each test mostly waits for librdkafka's intervals and timeouts.
-vi.setConfig({ maxConcurrency: 9 })
+vi.setConfig({ maxConcurrency: 10 })
 
 describe.concurrent('what is said about consumers on librdkafka', () => {
   it('commits once a minute', async context => {
@@ -152,6 +153,21 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
     await says(/^An open transaction is blocking held-0\. billing last produced [34]\d s ago/)
     await billing.commitTransaction()
     await billing.close()
+    await says(keepsUp)
+    context.expect(ids).toEqual(['held-by-transaction'])
+  })
+
+  it('is left with only the records of an aborted transaction', async context => {
+    const { ids, says, send, settles, start, stopProducing } = await scene(context, 'aborted')
+    start('aborted-1')
+    await settles(1)
+    stopProducing()
+    const shop = new KafkaProducer({ 'transactional.id': 'shop', 'transaction.timeout.ms': 300_000 }, client)
+    shop.beginTransaction()
+    await send(0, shop)
+    await says(/^An open transaction is blocking aborted-0\./)
+    await shop.abortTransaction()
+    await shop.close()
     await says(keepsUp)
     context.expect(ids).toEqual(['held-by-transaction'])
   })

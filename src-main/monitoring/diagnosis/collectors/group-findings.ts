@@ -11,6 +11,7 @@ import { createTimeSlicer } from '../../../base/scheduling/time-slicer.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { ClusterSample, ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
+import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { GroupSample } from '../episodes.ts'
 import type { Draft } from '../finding.ts'
 import type { ShareGroupActivity } from '../groups/group-input.ts'
@@ -233,9 +234,12 @@ export class GroupFindings {
     const group = this.#sources.sampler.listed(name)
     if (group === undefined || group.lag.now.asOfMs === null) return undefined
     const tracker = this.#sources.sampler.group(name)
+    // Many consumers never commit past aborted records, so their age says nothing about the group.
+    const omitAborted = (lag: PartitionLag): PartitionLag =>
+      lag.isBehind && this.#followed.obstacles.hasRecordsFrom(lag) === false ? { ...lag, isBehind: false, lagMs: 0 } : lag
     return {
       asOfMs: group.lag.now.asOfMs,
-      partitions: group.lag.now.lags.list(),
+      partitions: group.lag.now.lags.list().map(omitAborted),
       history: tracker?.listTotals() ?? [],
       resetMs: tracker?.jumps.findLast(it => it.cause !== 'deletion' && it.to < it.from)?.sinceMs ?? 0,
       isEmpty: group.state === 'Empty',
