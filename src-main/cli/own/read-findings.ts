@@ -1,7 +1,7 @@
 // Reads a cluster's diagnosis for `doctor` and for MCP's `list_findings`.
 import { messageOf } from '../../base/process/process-end.ts'
 import type { Explanations } from '../../contract/views/explanations.ts'
-import type { DiagnosisScope, Finding, SampledScope } from '../../contract/views/findings.ts'
+import type { DiagnosisScope, Finding, SampledScope, UnconfirmedFinding } from '../../contract/views/findings.ts'
 import type { ExplanationRequest } from '../../monitoring/diagnosis/explanations/subjects.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
@@ -28,7 +28,10 @@ export async function readFindings(cluster: ClusterApi, isRecent: boolean, subje
   const explained = await cluster
     .call('findings.explain', subject)
     .catch((error: unknown) => ({ explanations: [], missing: [`No explanations are available: ${messageOf(error)}`] }))
-  const stalls = unsettled?.unconfirmed.map(it => `${it.sentence} ${it.evidence}`) ?? []
+  // The findings come from a later sample, which may have confirmed a stall.
+  const isConfirmed = ({ id, about }: UnconfirmedFinding) =>
+    about.kind === 'group' && findings.some(it => it.id === id && it.closed === undefined && it.groups.includes(about.group))
+  const stalls = unsettled?.unconfirmed.filter(it => !isConfirmed(it)).map(it => `${it.sentence} ${it.evidence}`) ?? []
   const limits = sampled === undefined ? [] : describeLimits(sampled, unsettled?.unjudged)
   return { ...explained, findings, coverage: coverage ?? null, limits, stalls }
 }

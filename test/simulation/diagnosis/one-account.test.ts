@@ -1,5 +1,6 @@
 // For random incidents and moments of connecting, every surface tells the truth about a group, within the certainty that it states.
 import { expect, it } from 'vitest'
+import { readFindings } from '../../../src-main/cli/own/read-findings.ts'
 import { listHeadlines } from '../../../src-main/cli/own/lag/history-output.ts'
 import { toClusterApi } from '../../helpers/app/cluster-api.ts'
 import { bulk } from '../../helpers/project/bulk.ts'
@@ -138,5 +139,35 @@ it('does not report a group whose second commit takes as long as its first', () 
       await stage.connect(async latecomer => {
         expect(await surfaces.doctor(toClusterApi(latecomer))).toMatchObject({ state: 'fine' })
       })
+    })
+  }))
+
+it('keeps a stall confirmed after an eviction, although most of it came before connecting', () =>
+  simulateIncident({ kind: 'evicted', startsAt: 40, partition: 0 }, async stage => {
+    const evictedAt = 40 + evictedAfter
+    await stage.sleepUntil(evictedAt - 50)
+    await stage.connect(async ({ call, connection }) => {
+      for (let second = evictedAt - 50; second < evictedAt + evictedAfter + 20; second += 10)
+        await call('findings.group', { connection, group }).then(() => stage.sleepUntil(second + 10))
+      const { findings, earlier, unconfirmed } = (await call('findings.group', { connection, group }))!
+      expect([findings.map(it => it.id), earlier?.map(it => it.id), unconfirmed?.id]).toEqual([
+        ['member-stuck'],
+        undefined,
+        undefined,
+      ])
+    })
+  }))
+
+it('does not list a stall twice if it is confirmed while doctor is running', () =>
+  simulateIncident({ kind: 'poison', startsAt: 40, partition: 0 }, async stage => {
+    await stage.sleepUntil(100)
+    await stage.connect(async workbench => {
+      const cluster = toClusterApi(workbench)
+      const call: typeof cluster.call = async (name, input) => {
+        if (name === 'findings.all') await stage.sleep(25_000)
+        return await cluster.call(name, input)
+      }
+      const { findings, stalls } = await readFindings({ ...cluster, call }, false, {})
+      expect([findings.filter(it => it.about.kind === 'group').map(it => it.id), stalls]).toEqual([['member-stuck'], []])
     })
   }))

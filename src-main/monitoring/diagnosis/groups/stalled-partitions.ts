@@ -23,7 +23,7 @@ import {
   findPausedPartitions,
   measureCommitGapMs,
 } from './poll-loop.ts'
-import { isRebalancing } from '../../../sampling/progress/progress.ts'
+import { type GroupProgress, isRebalancing } from '../../../sampling/progress/progress.ts'
 import { describeGroupSuspects } from '../suspects/select-suspects.ts'
 import type { Draft } from '../finding.ts'
 import { distinct, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
@@ -91,9 +91,16 @@ function isAbandoned(context: GroupDiagnosisContext, partition: PartitionState, 
   const { state } = detail.summary
   if (partition.memberId !== null || isRebalancing(state) || state !== progress.state) return false
   if (members.length > 0) return partition.stalledMs >= minStallThresholdMs
-  const hungMs = progress.inStateSinceMs - (progress.openStalls.get(partition.name)?.sinceMs ?? Infinity)
+  const hungMs = progress.inStateSinceMs - findOpenStallStartMs(progress, partition)
   if (mayBeRunning && hungMs >= defaultStallThresholdMs) return false
   return nowMs - progress.inStateSinceMs >= (clientActivity === undefined ? defaultMaxPollIntervalMs : minStallThresholdMs)
+}
+
+/** Infinity if there is none. The past dates a stall that the samples have confirmed, or it would become unconfirmed again. */
+function findOpenStallStartMs({ openStalls, estimate }: GroupProgress, { name }: PartitionState): number {
+  const [confirmed, estimated] = [openStalls.get(name), estimate?.openStalls.get(name)]
+  if (confirmed === undefined) return Infinity
+  return estimated?.offset === confirmed.offset ? Math.min(estimated.sinceMs, confirmed.sinceMs) : confirmed.sinceMs
 }
 
 /** Whether the application of the group's last member may still be running. */
