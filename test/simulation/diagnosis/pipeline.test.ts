@@ -192,3 +192,17 @@ it('finds the link of a waiting stage among many idle groups', () =>
       expect((await watch(workbench, pipeline, 'mailer')).waiting?.upstream).toEqual({ group: 'enricher', isLinked: true })
     })
   }))
+
+it('never says that a waiting group is keeping up, when its page is opened or opened again', () =>
+  simulatePipeline(true, async pipeline => {
+    await pipeline.sleep(60_000)
+    await pipeline.connect(async workbench => {
+      const { call, connection } = workbench
+      expect((await watch(workbench, pipeline, 'mailer')).verdict.main).toBe('The group is keeping up.')
+      pipeline.stopped.add('enricher')
+      for (let poll = 0; poll < 6; poll++)
+        await workbench.callAsMcp('findings.recent', { connection }).then(() => pipeline.sleep(10_000))
+      for (const group of ['billing', 'mailer'])
+        expect.soft((await call('findings.group', { connection, group }))?.verdict.main).toContain(`${group} is waiting`)
+    })
+  }))

@@ -1,13 +1,15 @@
 // Judges the input of a group that has nothing to consume, and follows a silent topic upstream.
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
+import { resultWithin } from '../../../base/scheduling/time.ts'
 import { knownLagMs } from '../../../contract/lag.ts'
 import type { GroupDiagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
 import type { ListedSampledGroup } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { minStallThresholdMs } from '../../../sampling/progress/stall-rule.ts'
 import { hourMs } from '../../../shared/time/time-units.ts'
-import { describeTrouble, type InputWait, type Stage, toWaitingGroup, withInputWait } from './input-wait.ts'
+import { describeTrouble, type InputWait, type Stage, toWaitingGroup, withInputWait, withUnknownInput } from './input-wait.ts'
+import { silenceMinMs } from './silence-rule.ts'
 import { listObservedProducers, selectTransactionalProducers } from './topic-producers.ts'
 import { type Silence, TopicSilences } from './topic-silences.ts'
 
@@ -24,6 +26,8 @@ const listedGroupsMax = 50
 const candidatesMax = 20
 const stagesMax = 6
 const concurrency = 4
+/** How long a page waits for a verdict on the input, before it says that there is none yet. */
+const pageTimeoutMs = 1_000
 /** The oldest waiting record dates a stop only to within a commit interval, and a pipeline takes a while to drain. */
 const sameTimeMs = 20_000
 
@@ -31,20 +35,23 @@ export class GroupInputs {
   readonly #sources: InputSources
   readonly #silences: TopicSilences
   readonly #running = new Map<string, Promise<unknown>>()
-  readonly #waits = new Map<string, InputWait>()
+  /** The last verdict on each group's input, with the time of the latest sample then. */
+  readonly #verdicts = new Map<string, { readonly wait: InputWait | undefined; readonly asOfMs: number }>()
 
   constructor(sources: InputSources) {
     this.#sources = sources
     this.#silences = new TopicSilences(sources.monitor)
   }
 
-  /** Adds the verdict on the group's input. A page gets the previous one at once, while the next is being prepared. */
+  /** Adds the verdict on the group's input. A page gets a recent one at once, while the next is being prepared. */
   async complete(group: string, diagnosis: GroupDiagnosis, { waits }: { readonly waits: boolean }): Promise<GroupDiagnosis> {
     if (!hasNothingToDo(diagnosis)) return diagnosis
     const refreshed = this.#refresh(group)
     if (waits) await refreshed
+    else if (this.#isUnknown(group)) await resultWithin(this.#sources.monitor.client.env.timers, pageTimeoutMs, refreshed)
     const wait = this.#findWait(group)
-    return wait === undefined ? diagnosis : withInputWait(diagnosis, wait, this.#sources.timeZone())
+    if (wait !== undefined) return withInputWait(diagnosis, wait, this.#sources.timeZone())
+    return this.#isUnknown(group) ? withUnknownInput(diagnosis) : diagnosis
   }
 
   async listWaiting(only: readonly string[] | undefined): Promise<WaitingGroup[]> {
@@ -66,8 +73,15 @@ export class GroupInputs {
     return results.flat()
   }
 
+  /** Whether a topic of the group may have fallen silent since the last verdict, if there is one. */
+  #isUnknown(group: string): boolean {
+    const { sampler } = this.#sources.monitor
+    const ageMs = sampler.now.value.asOfMs - (this.#verdicts.get(group)?.asOfMs ?? -Infinity)
+    return ageMs >= silenceMinMs && sampler.listed(group)?.topics.some(it => this.#silences.mayBeSilent(it)) === true
+  }
+
   #findWait(group: string): InputWait | undefined {
-    const wait = this.#waits.get(group)
+    const wait = this.#verdicts.get(group)?.wait
     return wait !== undefined && this.#silences.mayBeSilent(wait.silence.topic) ? wait : undefined
   }
 
@@ -76,11 +90,12 @@ export class GroupInputs {
     const running =
       this.#running.get(group) ??
       this.#judge([group])
-        .catch(() => undefined)
-        .then(wait => {
-          for (const name of this.#waits.keys()) if (sampler.listed(name) === undefined) this.#waits.delete(name)
-          if (wait === undefined) this.#waits.delete(group)
-          else this.#waits.set(group, wait)
+        .then(
+          wait => this.#verdicts.set(group, { wait, asOfMs: sampler.now.value.asOfMs }),
+          () => this.#verdicts.delete(group),
+        )
+        .then(() => {
+          for (const name of this.#verdicts.keys()) if (sampler.listed(name) === undefined) this.#verdicts.delete(name)
           this.#running.delete(group)
         })
     this.#running.set(group, running)
@@ -97,7 +112,10 @@ export class GroupInputs {
       const wait = { group, silence, ...(await this.#lookUpstream(silence, isUnusual, path)) }
       return isUnusual || hasLinkedTrouble(wait) ? [wait] : []
     })
-    return waits.flat().find(hasLinkedTrouble) ?? waits.flat()[0]
+    const wait = waits.flat().find(hasLinkedTrouble) ?? waits.flat()[0]
+    if (wait === undefined && path.length === 1)
+      for (const topic of topics) if (await this.#silences.hasFailed(topic)) throw new Error(`${topic} could not be examined.`)
+    return wait
   }
 
   async #lookUpstream(

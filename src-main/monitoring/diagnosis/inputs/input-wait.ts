@@ -62,6 +62,12 @@ export function withInputWait(diagnosis: GroupDiagnosis, wait: InputWait, timeZo
   return { ...diagnosis, verdict: waiting.verdict, waiting }
 }
 
+export function withUnknownInput(diagnosis: GroupDiagnosis): GroupDiagnosis {
+  if (diagnosis.verdict.tone !== 'good') return diagnosis
+  const rest = 'The group has no backlog, but its topics may have stopped receiving records.'
+  return { ...diagnosis, verdict: plainVerdict('muted', "The group's input is not known yet.", rest) }
+}
+
 function describeUpstream({ silence: { topic }, producer, coincident }: InputWait): string[] {
   if (coincident?.trouble !== undefined)
     return [`${coincident.group} stopped at the same time, but is not known to produce to ${topic}.`, coincident.trouble]

@@ -69,6 +69,10 @@ export class TopicSilences {
     return kind === 'usual' ? undefined : { silence, isUnusual: kind === 'unusual' }
   }
 
+  async hasFailed(topic: string): Promise<boolean> {
+    return this.mayBeSilent(topic) && (await this.#examinations.get(topic)?.result) === 'failed'
+  }
+
   async #examine(topic: string, nowMs: number, grewAfterMs: number | undefined): Examination['result'] {
     const signal = this.#monitor.sampler.stopped
     const lookup = getEndOffsetLookup(this.#monitor)
