@@ -98,7 +98,8 @@ function isAbandoned(context: GroupDiagnosisContext, partition: PartitionState, 
 
 /** Infinity if there is none. The past dates a stall that the samples have confirmed, or it would become unconfirmed again. */
 function findOpenStallStartMs({ openStalls, estimate }: GroupProgress, { name }: PartitionState): number {
-  const [confirmed, estimated] = [openStalls.get(name), estimate?.openStalls.get(name)]
+  const confirmed = openStalls.get(name)
+  const estimated = estimate?.openStalls.get(name)
   if (confirmed === undefined) return Infinity
   return estimated?.offset === confirmed.offset ? Math.min(estimated.sinceMs, confirmed.sinceMs) : confirmed.sinceMs
 }
