@@ -5,6 +5,8 @@ import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
 import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/network/listen.ts'
+import { describePortError } from '../base/process/listen-on-loopback.ts'
+import { plural } from '../shared/text/numbers.ts'
 
 export const defaultPort = 9092
 const portMax = 65_535
@@ -116,44 +118,62 @@ export async function findTaken(host: string, ports: readonly number[], isFree: 
   return ports.filter((_, index) => free[index] !== true)
 }
 
+const searchTimeoutMs = 5_000
+
 /** Returns the first `count` consecutive free ports at or above `from`. */
-export async function findNextFreePorts(host: string, from: number, count: number, isFree: IsPortFree): Promise<number[]> {
+export async function findNextFreePorts(
+  host: string,
+  from: number,
+  count: number,
+  isFree: IsPortFree,
+  nowMs: () => number = () => performance.now(),
+): Promise<number[]> {
+  const deadlineMs = nowMs() + searchTimeoutMs
   let first = from
-  while (first + count - 1 <= portMax) {
+  while (first + count - 1 <= portMax && nowMs() < deadlineMs) {
     const ports = listConsecutive(first, count)
     const taken = await findTaken(host, ports, isFree)
     if (taken.length === 0) return ports
     first = Math.max(...taken) + 1
   }
-  throw new Error(`cannot find ${count} free ports from ${from} upward`)
+  const last = Math.min(Math.max(first - 1, from), portMax)
+  throw new Error(
+    `cannot find ${plural(count, 'free port')} on ${host} between ${from} and ${last}: choose others with --port, or check whether a VPN or a firewall is holding them`,
+  )
 }
 
 /**
- * True if nothing answers at the port and we can listen on it. Listening alone proves nothing: some systems let a program listen
+ * True if nothing accepts a connection at the port and we can listen on it. Listening alone proves nothing: some systems let a program listen
  * on one address of a port while another program listens on all addresses.
  */
 export const isPortUsable: IsPortFree = async (host, port) =>
   !(await acceptsConnections(host, port)) && (await canListen(host, port))
 
+/** The kernel accepts a local connection at once, however busy the listening program is. */
+const localConnectTimeoutMs = 100
+
 function acceptsConnections(host: string, port: number): Promise<boolean> {
   return new Promise(resolve => {
-    const socket = connect({ host, port, timeout: 500 })
+    const socket = connect({ host, port, timeout: localConnectTimeoutMs })
     const done = (isAccepted: boolean) => {
       socket.destroy()
       resolve(isAccepted)
     }
     socket.once('connect', () => done(true))
     socket.once('error', () => done(false))
-    // A timeout counts as a port in use. A busy process may run the timer before it handles a result that has already arrived, so
-    // `setImmediate` lets that result win.
-    socket.once('timeout', () => setImmediate(() => done(true)))
+    // A timeout proves nothing: with WSL's mirrored networking, closed ports never refuse. A busy process may run the timer before it
+    // handles a result that has already arrived, so `setImmediate` lets that result win.
+    socket.once('timeout', () => setImmediate(() => done(false)))
   })
 }
 
 function canListen(host: string, port: number): Promise<boolean> {
-  return new Promise(resolve => {
+  return new Promise((resolve, reject) => {
     const server = createServer()
-    server.once('error', () => resolve(false))
+    server.once('error', error => {
+      if (describePortError(error, port) !== undefined) resolve(false)
+      else reject(new Error(`cannot check whether port ${port} on ${host} is free (${error.message}): fix that, and try again`))
+    })
     server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)))
   })
 }

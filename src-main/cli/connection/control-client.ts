@@ -67,6 +67,7 @@ export async function sendControlMessage(
   const directoryIdentity = readDirectoryIdentity(folder)
   if (directoryIdentity === undefined || isCopiedDirectory(folder, file)) throw notRunningFailure(folder, advice)
   const socket = connect({ host: loopback, port: file.port, signal })
+  closeIfNobodyListens(socket, file.port)
   socket.write(`${JSON.stringify({ token: file.token, directory: directoryIdentity, ...message })}\n`)
   for await (const line of readLines(socket)) {
     const response = undefinedOnError(() => JSON.parse(line) as ControlResponse | null)
@@ -82,6 +83,18 @@ export async function sendControlMessage(
   const hasTimedOut = signal.aborted
   if (hasTimedOut) throw new CommandFailure(`the cluster in ${folder} did not respond within ${timeoutMs / 1_000} s`)
   throw notRunningFailure(folder, advice)
+}
+
+const unansweredMs = 200
+
+/** With WSL's mirrored networking, the port of a killed server does not refuse a connection. Only listening on it shows that it is closed. */
+function closeIfNobodyListens(socket: Socket, port: number): void {
+  const check = async () => {
+    const { isPortUsable } = await import('../../local-cluster/port-choice.ts')
+    if (socket.connecting && (await isPortUsable(loopback, port))) socket.destroy()
+  }
+  const timer = setTimeout(() => void check().catch(() => undefined), unansweredMs).unref()
+  socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer))
 }
 
 function throwIfRejected(response: ControlResponse, { folder, file, advice }: Endpoint): void {

@@ -1,11 +1,12 @@
-import { createServer } from 'node:net'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { createServer, Server } from 'node:net'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import {
   anyFreePorts,
   chooseAddedPorts,
   chooseClientPorts,
   chooseControllerPorts,
   createPortReservations,
+  findNextFreePorts,
   isPortFree,
 } from '../../../src-main/local-cluster/port-choice.ts'
 import { freePorts } from '../../helpers/system/free-ports.ts'
@@ -64,6 +65,26 @@ it('clusters that start at the same moment on different ports choose different p
   expect(new Set(chosen).size).toBe(chosen.length)
   const any = (await Promise.all(clientPorts.map(() => anyFreePorts(host, 3, freeExcept())))).flat()
   expect(Math.max(...any)).toBeLessThan(Math.min(...chosen))
+})
+
+it('a search ends at its deadline, and names the ports that it has tried', async () => {
+  let elapsedMs = 0
+  const isSlowAndTaken = () => Promise.resolve((elapsedMs += 500) < 0)
+  await expect(findNextFreePorts(host, 9092, 1, isSlowAndTaken, () => elapsedMs)).rejects.toThrow(
+    'cannot find 1 free port on 127.0.0.1 between 9092 and 9101: choose others with --port',
+  )
+})
+
+it('a port that cannot be checked is not called taken', async () => {
+  const [port = 0] = await freePorts(1)
+  const listen = vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server) {
+    this.emit('error', Object.assign(new Error('too many open files'), { code: 'EMFILE' }))
+    return this
+  })
+  onTestFinished(() => listen.mockRestore())
+  await expect(isPortFree(host, port)).rejects.toThrow(
+    `cannot check whether port ${port} on ${host} is free (too many open files)`,
+  )
 })
 
 it('a port that another program listens on is not free', async () => {
