@@ -35,7 +35,7 @@ export interface Disk {
   syncDirectoryInBackground(path: string): Promise<void>
   /** Identifies this boot of the operating system, and so its page cache: an id, or else the boot time in ms. See `isSameBoot`. */
   bootId?(): string
-  /** Free and total bytes of the volume. */
+  /** Free and total bytes of the volume. Throws DiskError if they cannot be measured. */
   space(path: string): DiskSpace
   /** An exclusive advisory lock, held until it is released or the process ends; `undefined` when another process holds it. */
   lock(path: string): DiskLock | undefined

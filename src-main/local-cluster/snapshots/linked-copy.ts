@@ -3,6 +3,7 @@
 import { constants, copyFileSync, linkSync, mkdirSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory/directory-opening.ts'
+import { measureSpace } from '../../../broker-core/kafka/env/disk.ts'
 import { nodeDisk } from '../../../broker-core/kafka/env/node/disk/disk.ts'
 import { readSettledView, type SettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
@@ -23,12 +24,13 @@ export interface BrokerFile {
 /** The file system operations that tests replace. */
 export interface Volume {
   link(from: string, to: string): void
-  freeBytes(path: string): number
+  /** Returns undefined if the free space is unknown. */
+  freeBytes(path: string): number | undefined
 }
 
 export const realVolume: Volume = {
   link: linkSync,
-  freeBytes: path => nodeDisk.space(path).freeBytes,
+  freeBytes: path => measureSpace(nodeDisk, path)?.freeBytes,
 }
 
 /**
@@ -100,10 +102,10 @@ function listLogFiles(view: SettledView, folder: string, logPath: string, areInd
   return neededNames.map(name => ({ ...locate(name), isLinkable: isLinkable(name) }))
 }
 
-/** Throws FailureError unless `bytes` more fit on the disk of `folder`. */
+/** Throws FailureError if `bytes` more are known not to fit on the disk of `folder`. */
 export function requireSpace(folder: string, bytes: number, volume: Volume): void {
   const freeBytes = volume.freeBytes(folder)
-  if (freeBytes >= bytes + spareBytes) return
+  if (freeBytes === undefined || freeBytes >= bytes + spareBytes) return
   const message = `the disk has ${formatBytes(freeBytes)} free, and this needs ${formatBytes(bytes + spareBytes)}`
   throw refused(`${message}. Nothing was changed`, 'Delete a snapshot or a topic, and try again.')
 }

@@ -8,6 +8,7 @@ import { type Disk, isBusy } from '../../disk.ts'
 import { retryWhileBusy, runWithLockWait } from './busy-retry.ts'
 import { diskError, withDiskErrors } from './disk-error.ts'
 import { lockFile } from './disk-lock.ts'
+import { readVolumeSpace } from './disk-space.ts'
 import { type DiskSyncs, openNodeFile } from './node-file.ts'
 
 /** Background removals run one after the other, so that thousands of them do not occupy Node's whole thread pool. */
@@ -76,11 +77,7 @@ export const nodeDisk: Disk = {
       return String(Math.round(Date.now() - uptime() * 1_000))
     }
   },
-  space: path =>
-    withDiskErrors(path, () => {
-      const { bsize, blocks, bavail } = fs.statfsSync(findNearestExistingPath(path))
-      return { totalBytes: bsize * blocks, freeBytes: bsize * bavail }
-    }),
+  space: path => withDiskErrors(path, () => readVolumeSpace(findNearestExistingPath(path))),
   lock: path => lockFile(path),
   openFilesLimit() {
     const limits = fs.existsSync('/proc/self/limits') ? fs.readFileSync('/proc/self/limits', 'latin1') : ''
