@@ -3,7 +3,7 @@
 // replaces an advertised address with one that this computer can reach, as in `kafka:9092=localhost:29092`.
 import { isOtherCluster } from '../../broker-core/client/connections/cluster-guard.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { NetworkError, type Endpoint } from '../../broker-core/kafka/env/network.ts'
+import { appendHint, NetworkError, type Endpoint } from '../../broker-core/kafka/env/network.ts'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import type { TunnelSuggestion } from '../contract/views/tunnels.ts'
 import { tunneledNetwork } from './tunnels/client-tunnel.ts'
@@ -55,7 +55,9 @@ function explainErrors(
   const usesTunnelOrMappings = routing !== undefined
   if (usesTunnelOrMappings && firstError instanceof NetworkError)
     return new Error(`the tunnel does not reach ${names}: ${firstError.detail}`)
-  return new Error(`this computer cannot reach ${names}: advertised.listeners may name an address of another network`)
+  const hint = errors.map(({ cause }) => (cause instanceof NetworkError ? cause.hint : undefined)).find(it => it !== undefined)
+  const text = `this computer cannot reach ${names}: advertised.listeners may name an address of another network`
+  return new Error(appendHint(text, hint))
 }
 
 /** `findMappings` looks for the brokers on the bootstrap hosts. It connects through the tunnel, but without the existing mappings. */

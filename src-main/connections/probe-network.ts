@@ -3,7 +3,7 @@
 // A connection may use a tunnel, such as SSH or kubectl, and mappings, which replace an address with one that this computer can reach.
 import { lookup } from 'node:dns/promises'
 import { reachableEndpoint } from '../../broker-core/kafka/env/address-mapping.ts'
-import { NetworkError, type Endpoint, type NetworkErrorKind } from '../../broker-core/kafka/env/network.ts'
+import { appendHint, NetworkError, type Endpoint, type NetworkErrorKind } from '../../broker-core/kafka/env/network.ts'
 import type { ClientTunnel } from './tunnels/client-tunnel.ts'
 import { type Tunnel, TunnelError } from './tunnels/tunnel.ts'
 import type { ClientSecurity } from './authentication/credentials.ts'
@@ -78,8 +78,9 @@ export async function probeTcp({ host, port }: Endpoint, { env, routing }: Probe
     socket.destroy()
   } catch (error) {
     // With a tunnel or mappings, the original error is more useful, because it names the hop that failed.
-    const sentence = error instanceof NetworkError && routing === undefined ? networkErrorTexts[error.kind] : undefined
-    throw sentence === undefined ? error : new Error(`${host}:${port} ${sentence}`, { cause: error })
+    if (!(error instanceof NetworkError) || routing !== undefined) throw error
+    const sentence = networkErrorTexts[error.kind]
+    throw sentence === undefined ? error : new Error(appendHint(`${host}:${port} ${sentence}`, error.hint), { cause: error })
   }
 }
 

@@ -142,6 +142,11 @@ export type NetworkErrorKind =
   | 'reset'
   | 'tls'
 
+interface NetworkErrorOptions {
+  readonly isAboutCertificate?: boolean
+  readonly hint?: string | undefined
+}
+
 export class NetworkError extends Error {
   override readonly name = 'NetworkError'
   readonly kind: NetworkErrorKind
@@ -149,13 +154,18 @@ export class NetworkError extends Error {
   readonly detail: string
   /** True if a certificate, of either side, made the TLS handshake fail. */
   readonly isAboutCertificate: boolean
-  constructor(kind: NetworkErrorKind, detail: string, { isAboutCertificate = false } = {}) {
+  /** A possible fix. `detail` includes it, so this is for messages that replace `detail`. */
+  readonly hint: string | undefined
+  constructor(kind: NetworkErrorKind, detail: string, { isAboutCertificate = false, hint }: NetworkErrorOptions = {}) {
     super(`${kind}: ${detail}`)
     this.kind = kind
     this.detail = detail
     this.isAboutCertificate = isAboutCertificate
+    this.hint = hint
   }
 }
+
+export const appendHint = (text: string, hint: string | undefined): string => (hint === undefined ? text : `${text}. ${hint}`)
 
 /** The `remoteAddress` of a socket without its port. An IPv4-mapped address, `::ffff:1.2.3.4`, becomes `1.2.3.4`. */
 export const ipOf = (remoteAddress: string): string =>

@@ -3,6 +3,7 @@
 // Without a method, the client credentials themselves are the grant.
 import { addressFallbackOptions } from '../../../broker-core/kafka/env/node/network/host-addresses.ts'
 import { secureContextOf } from '../../../broker-core/kafka/env/node/security/tls-connect.ts'
+import { explainPlatformError } from '../../../broker-core/kafka/env/node/network/network-error.ts'
 import { boundedText, describeRequestError } from '../http/http-error.ts'
 import { environmentProxy, isLoopback, type ProxyVariables } from '../http/http-targets.ts'
 import { tokenFromFile } from './credential-file.ts'
@@ -186,7 +187,8 @@ async function sendRequest(url: URL, { headers, form, caPem }: TokenRequest, pro
     return { status: statusCode, text: await boundedText(body, responseBytesMax) }
   } catch (error) {
     const { name, message } = error as Error
-    const reason = name === 'TimeoutError' ? `no response within ${timeoutMs / 1_000} s` : message
+    const reason =
+      name === 'TimeoutError' ? `no response within ${timeoutMs / 1_000} s` : (explainPlatformError(error) ?? message)
     throw new ProviderUnavailable(`cannot reach the token endpoint ${url.host}: ${reason}`, { cause: error })
   } finally {
     await dispatcher.destroy()

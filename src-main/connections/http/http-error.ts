@@ -1,5 +1,6 @@
 // Turns failed requests to REST services, such as a schema registry or Kafka Connect, into errors that a user can act on.
 // The caller puts the name of the service before each message, so "it" in a message refers to that service.
+import { explainPlatformError } from '../../../broker-core/kafka/env/node/network/network-error.ts'
 
 export interface HttpResponse {
   readonly status: number
@@ -74,14 +75,14 @@ interface Cause {
 const causeDepthMax = 10
 
 /** Returns the innermost cause of a failed request. If several addresses were tried, follows the error of the first attempt. */
-function findInnermostCause(error: unknown): { readonly code: string; readonly message: string } {
+function findInnermostCause(error: unknown): Cause {
   let current = error as Cause
   for (let depth = 0; depth < causeDepthMax; depth += 1) {
     const next = (current.cause ?? current.errors?.[0]) as Cause | undefined
     if (next === undefined || next === null || typeof next !== 'object') break
     current = next
   }
-  return { code: String(current.code ?? ''), message: String(current.message ?? current).trim() }
+  return current
 }
 
 const trustHint = 'add its CA certificate to the trusted certificates for this address'
@@ -120,8 +121,10 @@ const closedConnectionCodes = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE']
 
 /** Explains why a request got no response. */
 export function describeRequestError(error: unknown, url: string): string {
-  const { code, message } = findInnermostCause(error)
-  const knownMessage = messagesByErrorCode[code]
+  const cause = findInnermostCause(error)
+  const code = String(cause.code ?? '')
+  const message = String(cause.message ?? cause).trim()
+  const knownMessage = explainPlatformError(cause) ?? messagesByErrorCode[code]
   if (knownMessage !== undefined) return knownMessage
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const namesInCertificate = message.replace(/^.*?altnames: /, '')

@@ -10,7 +10,8 @@ import { openSshTunnel } from './openssh-tunnel.ts'
 import { openRelay } from './relay.ts'
 import { sshTunnel } from './ssh-tunnel.ts'
 import { type TunnelSecrets, type Tunnel, TunnelError } from './tunnel.ts'
-import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { findLocalNetworkHint } from '../../../broker-core/kafka/env/node/network/local-network.ts'
+import { appendHint, type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
 
 const timeoutMs = 10_000
 /** SOCKS5 has one byte for the length of a host, a user name or a password (RFC 1928 and RFC 1929). */
@@ -52,7 +53,8 @@ function toSocksError(message: string, name: string, destination: Endpoint): Net
     return new TunnelError(`${name} requires a user name and password, or another authentication method`)
   if (/timed out/i.test(message))
     return new NetworkError('timeout', `${name} did not reach ${endpointText(destination)} within ${timeoutMs / 1_000} s`)
-  return new TunnelError(`${name} cannot be used: ${message}`)
+  const unreachableHost = /EHOSTUNREACH (\S+):\d+/.exec(message)?.[1] ?? ''
+  return new TunnelError(appendHint(`${name} cannot be used: ${message}`, findLocalNetworkHint(unreachableHost)))
 }
 
 /** A connection's tunnel and mappings, in the process that owns the tunnel. The tunnel starts when the first client connects. */

@@ -9,7 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Duplex } from 'node:stream'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
-import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { findLocalNetworkHint } from '../../../broker-core/kafka/env/node/network/local-network.ts'
+import { appendHint, type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import { type Environment, type Guard, hasProcessGroups, startGuard, withUserPath } from '../../base/process/child-processes.ts'
 import type { OpenSshSettings } from '../../contract/views/tunnels.ts'
 import {
@@ -153,7 +154,8 @@ function explainSshFailure(destination: string, reason: string, stderr: string):
   // The last lines may only say that a proxy command or jump host has closed the connection. The real cause comes before them.
   const informativeOutput = stderr.replace(/^(kex_exchange_identification|Connection closed by UNKNOWN).*$/gm, '')
   const cause = lastLine(informativeOutput) || lastLine(stderr)
-  const detail = `${name} ${reason}${cause === '' ? '' : `: ${cause}`}`
+  const unreachableHost = /connect to host (\S+) port \d+: No route to host/.exec(stderr)?.[1] ?? ''
+  const detail = appendHint(`${name} ${reason}${cause === '' ? '' : `: ${cause}`}`, findLocalNetworkHint(unreachableHost))
   const isBeforeAuthentication = networkFailure.test(stderr) || reason.startsWith('cannot start')
   return isBeforeAuthentication ? new TunnelError(detail) : rejectedLogin(detail)
 }

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream'
 import type { Client, ConnectConfig } from 'ssh2'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { explainPlatformError } from '../../../broker-core/kafka/env/node/network/network-error.ts'
 import type { SshHop, SshHost, SshSettings } from '../../contract/views/tunnels.ts'
 import { fingerprintOf, hostKeyAlgorithms, verifyHostKey, parseKnownHosts, type KnownKey } from './known-hosts.ts'
 import { listAuthMethods, readSshFile, type SshCredentials } from './ssh-credentials.ts'
@@ -83,7 +84,7 @@ function connectUntilReady(client: Client, config: ConnectConfig, hop: Hop, know
     let isAuthenticating = false
     const fail = (error: SshError) => {
       if (isAuthenticating) reject(toLoginError(error, hop))
-      else reject(new TunnelError(`${describeHop(hop)} cannot be reached: ${error.message}`))
+      else reject(new TunnelError(`${describeHop(hop)} cannot be reached: ${explainPlatformError(error) ?? error.message}`))
     }
     client.once('handshake', () => (isAuthenticating = true))
     client.on('error', fail).once('close', () => fail(new Error('it has closed the connection')))

@@ -1,6 +1,6 @@
 // The messages that tell the user why a poll of the cluster has failed, or why its list of groups is incomplete.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { NetworkError, type NetworkErrorKind } from '../../../broker-core/kafka/env/network.ts'
+import { appendHint, NetworkError, type NetworkErrorKind } from '../../../broker-core/kafka/env/network.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { Failure } from '../../contract/failure.ts'
 
@@ -28,7 +28,8 @@ function describeNetworkError(error: unknown): string | undefined {
   const lastAttempt = error.cause instanceof KafkaClientError ? error.cause : error
   if (!(lastAttempt.cause instanceof NetworkError)) return undefined
   const reason = networkErrorTexts[lastAttempt.cause.kind]
-  return reason === undefined ? undefined : `${lastAttempt.context.broker ?? 'the broker'} ${reason}`
+  if (reason === undefined) return undefined
+  return appendHint(`${lastAttempt.context.broker ?? 'the broker'} ${reason}`, lastAttempt.cause.hint)
 }
 
 /** A poll times out if almost no bytes are transferred for this long. */

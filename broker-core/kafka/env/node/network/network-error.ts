@@ -1,5 +1,6 @@
-import { NetworkError, type NetworkErrorKind } from '../../network.ts'
+import { appendHint, NetworkError, type NetworkErrorKind } from '../../network.ts'
 import { systemCodeOf } from '../disk/disk-error.ts'
+import { findLocalNetworkHint } from './local-network.ts'
 
 const kindsByCode: Readonly<Record<string, NetworkErrorKind>> = {
   EADDRINUSE: 'address-in-use',
@@ -21,6 +22,11 @@ const isTlsCode = (code: string): boolean =>
   /^(ERR_TLS|ERR_SSL|CERT_|SELF_SIGNED|DEPTH_ZERO|UNABLE_TO_|HOSTNAME_MISMATCH|EPROTO)/.test(code)
 
 const explain = (pattern: RegExp, sentence: string) => ({ pattern, sentence })
+
+/** Electron's BoringSSL checks the key usage even if certificates are not verified. Node's OpenSSL does not check it. */
+const keyUsageCode = 'ERR_SSL_KEY_USAGE_BIT_INCORRECT'
+const keyUsageText =
+  'the server certificate lacks the key usage digitalSignature, which the app requires even if verification is off: reissue the certificate with that usage, or run Brokerbench from its npm package'
 
 /** Messages for the user, by the error codes of the TLS library (OpenSSL or BoringSSL). */
 const tlsExplanations = [
@@ -47,10 +53,20 @@ const tlsExplanations = [
 export function networkError(error: unknown): NetworkError {
   if (error instanceof AggregateError && error.errors.length > 0) return networkError(error.errors[0])
   const code = systemCodeOf(error) ?? ''
+  if (code === keyUsageCode) return new NetworkError('tls', keyUsageText, { isAboutCertificate: true })
   const kind = kindsByCode[code] ?? (isTlsCode(code) ? 'tls' : 'reset')
   const sentence = kind === 'tls' ? tlsExplanations.find(it => it.pattern.test(code))?.sentence : undefined
   const isAboutCertificate = /CERT|UNKNOWN_CA|UNABLE_TO_|ALERT_(HANDSHAKE_FAILURE|ACCESS_DENIED)/.test(code)
-  return new NetworkError(kind, sentence ?? (error instanceof Error ? error.message.trim() : String(error)), {
-    isAboutCertificate,
-  })
+  const detail = sentence ?? (error instanceof Error ? error.message.trim() : String(error))
+  const hint = code === 'EHOSTUNREACH' ? findLocalNetworkHint((error as { readonly address?: string }).address ?? '') : undefined
+  return new NetworkError(kind, appendHint(detail, hint), { isAboutCertificate, hint })
+}
+
+/**
+ * For the error of a socket that a library has opened: explains a failure that a rule of macOS or Electron may have caused, and that
+ * other clients therefore do not have. Returns undefined for any other error.
+ */
+export function explainPlatformError(error: unknown): string | undefined {
+  const { detail, hint } = networkError(error)
+  return hint !== undefined || detail === keyUsageText ? detail : undefined
 }

@@ -1,6 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import type { KeySet, TokenKeys } from '../../token-keys.ts'
 import { parseFileUrl } from '../disk/file-url.ts'
+import { explainPlatformError } from '../network/network-error.ts'
 
 const keySetBytesMax = 1024 * 1024
 
@@ -28,7 +29,8 @@ function parseKeySet(text: string): KeySet {
 
 async function downloadKeySet(url: string, timeoutMs: number): Promise<string> {
   const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs), redirect: 'error' }).catch((error: Error) => {
-    throw new Error(`${url} does not answer: ${(error.cause instanceof Error ? error.cause : error).message}`)
+    const cause = error.cause instanceof Error ? error.cause : error
+    throw new Error(`${url} does not answer: ${explainPlatformError(cause) ?? cause.message}`)
   })
   if (response.ok) return await readLimitedBody(response, url)
   await response.body?.cancel()
