@@ -110,6 +110,9 @@ mac:
   category: public.app-category.developer-tools
   icon: icon.icns
   hardenedRuntime: true
+  extendInfo:
+    # Shown when macOS asks for permission to reach the local network.
+    NSLocalNetworkUsageDescription: Brokerbench connects to the Kafka clusters and related services that you add on your local network.
   # Signed with the identity, and notarized with the keys, that the environment names (CSC_LINK, APPLE_API_KEY and others).
   target:
     - target: dmg
@@ -136,7 +139,8 @@ electronFuses:
   runAsNode: false
   enableNodeOptionsEnvironmentVariable: false
   enableNodeCliInspectArguments: false
-  enableCookieEncryption: true
+  # The app has no cookies, and their encryption would ask the keychain at every start.
+  enableCookieEncryption: false
   # Where the system has it: macOS and Windows.
   enableEmbeddedAsarIntegrityValidation: true
   onlyLoadAppFromAsar: true

@@ -3,10 +3,11 @@
 import { z } from 'zod'
 import type { ConnectionSecurity, ConnectionView } from '../contract/views/app.ts'
 import { tunnelSecretNames } from '../contract/views/tunnels.ts'
-import type { SecretStore } from '../settings/secret-store.ts'
+import { listSecretNames, type SecretEntry, type SecretStore } from '../settings/secret-store.ts'
 import { tidyPem } from '../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { isEncrypted } from '../../broker-core/kafka/env/node/certificates/private-key.ts'
 import { decryptPemKey } from './key-store.ts'
+import { findEntryKey, listEntryKeys } from './secret-entries.ts'
 import type { ClientSecurity } from './authentication/credentials.ts'
 import { combineSaslSettings } from './authentication/saved-sasl.ts'
 
@@ -37,31 +38,49 @@ export type SecretsPatch = { readonly [K in keyof ConnectionSecrets]?: string | 
 
 export const noSecrets: ConnectionSecrets = storedSecrets.parse({})
 
-/**
- * A connection has up to four entries in the store, whose keys are its id with one of these suffixes. The entries are separate because
- * older releases drop the secrets that they don't know when they save the main entry, which has no suffix.
- */
-const entrySuffixes = ['', '/connect', '/route', '/oauth'] as const
+const secretNames = Object.keys(noSecrets) as readonly (keyof ConnectionSecrets)[]
 
-function chooseEntrySuffix(secretName: string): (typeof entrySuffixes)[number] {
-  if (secretName.startsWith('connect')) return '/connect'
-  if (tunnelSecretNames.some(it => it === secretName)) return '/route'
-  return secretName === 'oauthSecret' ? '/oauth' : ''
-}
-
+/** Each secret is read on access, so that only its use needs the keychain. Accessing a locked secret throws REFUSED. */
 export function readSecrets(store: SecretStore, connection: string): ConnectionSecrets {
-  const entries = entrySuffixes.map(suffix => JSON.parse(store.read(`${connection}${suffix}`) ?? '{}') as object)
-  const parsed = storedSecrets.safeParse(entries.reduce((merged, entry) => ({ ...merged, ...entry }), {}))
-  return parsed.success ? parsed.data : noSecrets
+  const readSecret = (name: string) => {
+    const key = findEntryKey(connection, name)
+    return store.listNames(key)?.includes(name) === false ? null : (store.read(key)?.[name] ?? null)
+  }
+  const getters = secretNames.map(name => [name, { enumerable: true, get: () => readSecret(name) }] as const)
+  return Object.defineProperties({ ...noSecrets }, Object.fromEntries(getters))
 }
 
-export function writeSecrets(store: SecretStore, connection: string, secrets: ConnectionSecrets): void {
-  for (const suffix of entrySuffixes) {
-    const secretsOfEntry = Object.entries(secrets).filter(([name]) => chooseEntrySuffix(name) === suffix)
-    const hasSecret = secretsOfEntry.some(([, value]) => value !== null)
-    // Writing undefined deletes the entry.
-    store.write(`${connection}${suffix}`, hasSecret ? JSON.stringify(Object.fromEntries(secretsOfEntry)) : undefined)
+/** By key, the new content of entries. Undefined deletes an entry. */
+type EntryChanges = ReadonlyMap<string, SecretEntry | undefined>
+
+/** Lists the entries that a patch may change. Deleting a secret that is known to be unset changes nothing. */
+function listPatchedKeys(store: SecretStore, connection: string, patch: SecretsPatch): string[] {
+  const patchedNames = secretNames.filter(name =>
+    patch[name] === null ? store.listNames(findEntryKey(connection, name))?.includes(name) !== false : patch[name] !== undefined,
+  )
+  return [...new Set(patchedNames.map(name => findEntryKey(connection, name)))]
+}
+
+/** A null patch deletes all secrets. Throws REFUSED if a patched entry is locked, because its other secrets would be lost. */
+export function planSecretChanges(store: SecretStore, connection: string, patch: SecretsPatch | null | undefined): EntryChanges {
+  if (patch === null) return new Map(listEntryKeys(connection).map(key => [key, undefined]))
+  const patchEntry = (key: string) => {
+    const before = store.read(key)
+    const names = secretNames.filter(name => findEntryKey(connection, name) === key)
+    const entry = Object.fromEntries(names.map(name => [name, patch?.[name] === undefined ? (before?.[name] ?? null) : patch[name]]))
+    return listSecretNames(entry).length === 0 ? undefined : entry
   }
+  return new Map(listPatchedKeys(store, connection, patch ?? {}).map(key => [key, patchEntry(key)]))
+}
+
+/** Waits for the keychain to decrypt and encrypt the entries that a patch changes. */
+export async function prepareSecretChanges(store: SecretStore, connection: string, patch: SecretsPatch): Promise<void> {
+  await store.unlock?.(listPatchedKeys(store, connection, patch))
+  for (const entry of planSecretChanges(store, connection, patch).values()) if (entry !== undefined) await store.prepareWrite?.(entry)
+}
+
+export function writeSecrets(store: SecretStore, changes: EntryChanges): void {
+  for (const [key, entry] of changes) store.write(key, entry)
 }
 
 /**
@@ -77,37 +96,35 @@ export async function withDecryptedKey<S extends SecretsPatch & { readonly keyPa
   return { ...others, keyPem: await decryptPemKey(others.keyPem, keyPassword ?? null) }
 }
 
-/** Applies a patch. A null patch deletes all secrets, and an undefined patch changes nothing. */
-export function mergeSecrets(before: ConnectionSecrets, patch: SecretsPatch | null | undefined): ConnectionSecrets {
-  if (patch === null) return noSecrets
-  const changedSecrets = Object.entries(patch ?? {}).filter(([, value]) => value !== undefined)
-  return { ...before, ...(Object.fromEntries(changedSecrets) as Partial<ConnectionSecrets>) }
-}
+/** Applies a patch. Reads only the secrets that the patch leaves unchanged. */
+export const mergeSecrets = (before: ConnectionSecrets, patch: SecretsPatch | null | undefined): ConnectionSecrets =>
+  storedSecrets.parse(Object.fromEntries(secretNames.map(name => [name, patch?.[name] === undefined ? before[name] : patch[name]])))
 
-/** Lists the names of the stored tunnel secrets. The UI contract calls the tunnel `route`. */
-function tunnelSecretsView(secrets: ConnectionSecrets): Pick<ConnectionView['secretsKept'], 'route'> {
-  const route = tunnelSecretNames.filter(name => secrets[name] !== null)
-  return route.length === 0 ? {} : { route }
+/** Tells the UI which secrets are stored and where, without asking the keychain. The UI contract calls the tunnel `route`. */
+export function storedSecretsView(store: SecretStore, connection: string): ConnectionView['secretsKept'] {
+  const keys = listEntryKeys(connection)
+  const namesByEntry = keys.map(key => store.listNames(key))
+  const has = (name: keyof ConnectionSecrets) => namesByEntry.some(names => names?.includes(name) === true)
+  const route = tunnelSecretNames.filter(has)
+  return {
+    password: has('password'),
+    key: has('keyPem'),
+    registryPassword: has('registryPassword'),
+    ...(has('oauthSecret') && { oauthSecret: true }),
+    ...(has('sessionToken') && { sessionToken: true }),
+    ...(has('registryToken') && { registryToken: true }),
+    ...(has('registryClientSecret') && { registryClientSecret: true }),
+    ...(has('registryKeyPem') && { registryKey: true }),
+    ...(has('registryProxyPassword') && { registryProxyPassword: true }),
+    ...(has('connectPassword') && { connectPassword: true }),
+    ...(has('connectToken') && { connectToken: true }),
+    ...(has('connectKeyPem') && { connectKey: true }),
+    ...(has('connectProxyPassword') && { connectProxyPassword: true }),
+    ...(route.length > 0 && { route }),
+    ...(namesByEntry.includes(undefined) && { isIncomplete: true }),
+    where: keys.some(key => store.locate(key) === 'session') ? 'session' : 'keychain',
+  }
 }
-
-/** Tells the UI which secrets are stored and where, without revealing their values. */
-export const storedSecretsView = (store: SecretStore, secrets: ConnectionSecrets): ConnectionView['secretsKept'] => ({
-  password: secrets.password !== null,
-  key: secrets.keyPem !== null,
-  registryPassword: secrets.registryPassword !== null,
-  ...(secrets.oauthSecret === null ? {} : { oauthSecret: true }),
-  ...(secrets.sessionToken === null ? {} : { sessionToken: true }),
-  ...(secrets.registryToken === null ? {} : { registryToken: true }),
-  ...(secrets.registryClientSecret === null ? {} : { registryClientSecret: true }),
-  ...(secrets.registryKeyPem === null ? {} : { registryKey: true }),
-  ...(secrets.registryProxyPassword === null ? {} : { registryProxyPassword: true }),
-  ...(secrets.connectPassword === null ? {} : { connectPassword: true }),
-  ...(secrets.connectToken === null ? {} : { connectToken: true }),
-  ...(secrets.connectKeyPem === null ? {} : { connectKey: true }),
-  ...(secrets.connectProxyPassword === null ? {} : { connectProxyPassword: true }),
-  ...tunnelSecretsView(secrets),
-  where: store.kind,
-})
 
 /** The options for the Kafka client. Throws SASL_AUTHENTICATION_FAILED if a required password is missing. */
 export function clientSecurity(security: ConnectionSecurity | null, secrets: ConnectionSecrets): ClientSecurity {

@@ -13,8 +13,9 @@ import type { ConnectionProfile } from '../settings/settings-files.ts'
 import { directoryEndpoint } from '../log-files/opened-directory.ts'
 import type { CommandConnection } from './command-connection.ts'
 import type { OpenTarget } from './open-target.ts'
-import { storedSecretsView, mergeSecrets, noSecrets, readSecrets, writeSecrets } from './connection-secrets.ts'
+import { noSecrets, planSecretChanges, prepareSecretChanges, readSecrets, storedSecretsView, writeSecrets } from './connection-secrets.ts'
 import type { ConnectionSecrets, SecretsPatch } from './connection-secrets.ts'
+import { listEntryKeys } from './secret-entries.ts'
 import { notFound, refused } from '../base/failures.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
 import { ConnectionProfileStore, type ProfileWithKind } from './connection-profiles.ts'
@@ -42,7 +43,14 @@ export interface Connections {
   /** A connection with `isKept: false` is dropped when the app exits, like those from the command line. */
   add(profile: ConnectionSettings, secrets: SecretsPatch | null, isKept?: boolean): ConnectionView
   update(id: string, patch: Partial<ConnectionSettings>, secrets?: SecretsPatch | null): ConnectionView
-  /** Returns the secrets of a connection. Use them only to create its client. */
+  /**
+   * Await this before passing secrets to `add` (with a null id) or `update`, or they are kept only for the session. It waits for the
+   * keychain, and throws REFUSED if that denies access to saved secrets that the patch would replace.
+   */
+  prepareSecrets(id: string | null, secrets: SecretsPatch | null | undefined): Promise<void>
+  /** Waits for the keychain if the connection has locked secrets. They stay locked if it denies access. */
+  unlock(id: string): Promise<void>
+  /** Returns the secrets of a connection. Use them only to create its client. Accessing a locked one throws REFUSED. */
   secrets(id: string): ConnectionSecrets
   remove(id: string): void
   /** Updates the address of the local cluster after a broker was added or removed. */
@@ -90,6 +98,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
   // Others subscribe to `list`, so every change to one of the three stores ends with `publish`.
   const list = watched<readonly ConnectionView[]>(readAll())
   const publish = () => list.set(readAll())
+  secretStore.onUnlocked?.(publish)
   const get = (id: string) => {
     const view = list.value.find(candidate => candidate.id === id)
     if (view === undefined) throw notFound(`there is no connection ${JSON.stringify(id)}`)
@@ -101,6 +110,9 @@ export function openConnections(options: ConnectionsOptions): Connections {
     get,
     writable: id => requireWritable(get(id)),
     whileWritable: id => writeSignals.get(requireWritable(get(id))),
+    // No connection has the empty id, so it has no saved secrets, like a new one.
+    prepareSecrets: (id, secrets) => prepareSecretChanges(secretStore, id ?? '', secrets ?? {}),
+    unlock: async id => await secretStore.unlock?.(listEntryKeys(id)),
     secrets: id => (list.value.some(view => view.id === id) ? readSecrets(secretStore, id) : noSecrets),
     add({ connect, glue, ...profile }, secrets, isKept = true) {
       if (list.value.length >= connectionsMax)
@@ -108,7 +120,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
       const id = `${isKept ? '' : `${openedConnection}-`}${randomBytes(9).toString('base64url')}`
       const added = { ...profile, id, bootstrap: [...profile.bootstrap] }
       services.write(id, { connect, glue })
-      writeSecrets(secretStore, id, mergeSecrets(noSecrets, secrets))
+      writeSecrets(secretStore, planSecretChanges(secretStore, id, secrets ?? {}))
       // The profile is saved last, because other processes show the connection from then on.
       if (isKept) profiles.addSaved(added)
       else profiles.addUnsaved(added)
@@ -117,8 +129,8 @@ export function openConnections(options: ConnectionsOptions): Connections {
     },
     update(id, { connect, glue, ...patch }, secrets) {
       rejectImmutableChanges(get(id), patch)
+      writeSecrets(secretStore, planSecretChanges(secretStore, id, secrets))
       services.write(id, { connect, glue })
-      if (secrets !== undefined) writeSecrets(secretStore, id, mergeSecrets(readSecrets(secretStore, id), secrets))
       profiles.update(id, patch)
       publish()
       const updated = get(id)
@@ -130,7 +142,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
       if (view.kind === 'local' || view.kind === 'practice') throw refused(`the ${view.kind} cluster cannot be removed`)
       profiles.remove(id)
       services.write(id, { connect: null, glue: null })
-      writeSecrets(secretStore, id, noSecrets)
+      writeSecrets(secretStore, planSecretChanges(secretStore, id, null))
       publish()
       writeSignals.abort(view)
     },
@@ -153,7 +165,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
 const toConnectionView = (profile: ProfileWithKind, services: ConnectionServiceStore, store: SecretStore): ConnectionView => ({
   ...profile,
   ...services.read(profile.id),
-  secretsKept: storedSecretsView(store, readSecrets(store, profile.id)),
+  secretsKept: storedSecretsView(store, profile.id),
 })
 
 /** Replaces the list and aborts writes that are no longer allowed. Returns the ids of connections that were removed or must reconnect. */

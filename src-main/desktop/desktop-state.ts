@@ -25,6 +25,8 @@ const fileSchema = z.object({
   onClose: z.enum(['ask', 'stop', 'keep']),
   /** Ids of saved connections, the most recent first. */
   recent: z.array(z.string().max(64)).max(recentMax),
+  /** The folder in which each kind of file dialog was last used. */
+  dialogFolders: z.record(z.string().max(100), z.string()).default({}),
   /** Whether to check for updates automatically, and when that was last done. */
   looksForVersions: z.boolean(),
   lookedForVersionAtMs: z.number(),
@@ -39,6 +41,7 @@ const initialState: z.output<typeof fileSchema> = {
   places: {},
   onClose: 'ask',
   recent: [],
+  dialogFolders: {},
   looksForVersions: true,
   lookedForVersionAtMs: 0,
 }

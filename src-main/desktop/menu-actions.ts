@@ -10,6 +10,7 @@ import { openDirectoryFiles } from '../log-files/opened-directory.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import { messageOf } from '../base/process/process-end.ts'
 import { type CommandId, pageCommandIds } from '../shared/commands/table.ts'
+import { choosePath } from './file-dialogs.ts'
 import type { KnownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import { countAppWindows, isManualFocused, runInManual, showManual } from './manual-window.ts'
@@ -131,13 +132,12 @@ function runInWindow(id: CommandId, { window, connections }: MenuParts): void {
  * `dataDirectory` has the app's settings.
  */
 async function openFolder(dataDirectory: string): Promise<void> {
-  const { filePaths } = await dialog.showOpenDialog({
+  const folder = await choosePath('logDirectory', {
     title: 'Open a log directory',
     message: 'Choose a Kafka broker’s log directory. It is opened read-only.',
     properties: ['openDirectory', 'showHiddenFiles'],
   })
-  const [folder] = filePaths
-  if (folder === undefined) return
+  if (folder === null) return
   const projectFile = findOpenedProject(folder)
   if (projectFile !== undefined) return await openProject(projectFile)
   // Throws for a folder without partitions. The new instance would have no way to report that.
@@ -146,13 +146,13 @@ async function openFolder(dataDirectory: string): Promise<void> {
 }
 
 async function chooseProject(): Promise<void> {
-  const { filePaths } = await dialog.showOpenDialog({
+  const file = await choosePath('project', {
     title: 'Open a project',
     message: 'Choose a project’s brokerbench.yaml.',
     filters: [{ name: 'Brokerbench project', extensions: ['yaml', 'yml'] }],
     properties: ['openFile'],
   })
-  if (filePaths[0] !== undefined) await openProject(filePaths[0])
+  if (file !== null) await openProject(file)
 }
 
 /** A project has its own data directory, and therefore its own instance. This one keeps its cluster, tabs and connections. */

@@ -25,10 +25,15 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
     'connections.watch': (input, { signal }) =>
       input?.includesPractice === true ? connections.list.read(signal) : watchWithoutPractice(connections, signal),
     // `withDecryptedKey` replaces a password-protected private key in the secrets with the plain key.
-    'connections.add': async ({ secrets, isKept: outlastsRestart, ...profile }) =>
-      connections.add(profile, (await withDecryptedKey(secrets)) ?? null, outlastsRestart),
+    async 'connections.add'({ secrets, isKept: outlastsRestart, ...profile }) {
+      const secretsPatch = await withDecryptedKey(secrets)
+      await connections.prepareSecrets(null, secretsPatch)
+      return connections.add(profile, secretsPatch ?? null, outlastsRestart)
+    },
     async 'connections.update'({ connection, secrets, ...patch }) {
-      const view = connections.update(connection, omitUndefined(patch), await withDecryptedKey(secrets))
+      const secretsPatch = await withDecryptedKey(secrets)
+      await connections.prepareSecrets(connection, secretsPatch)
+      const view = connections.update(connection, omitUndefined(patch), secretsPatch)
       const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
       const needsNewClient = changesClientSecrets(secrets) || clientSettings.some(it => it !== undefined)
       // Closes the connection's client. The next call creates one with the new settings.
@@ -50,7 +55,11 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
     async *'connections.audit'({ connection }, { signal }) {
       yield* (await workbench.auditLog()).read(connection, signal)
     },
-    'connections.export': input => Promise.resolve(formatConnectionsFile(input.connections.map(id => connections.get(id)))),
+    async 'connections.export'(input) {
+      // The file says which secrets its recipient has to enter.
+      for (const id of input.connections) if (connections.get(id).secretsKept.isIncomplete) await connections.unlock(id)
+      return formatConnectionsFile(input.connections.map(id => connections.get(id)))
+    },
     'connections.previewImport': ({ text }) => Promise.resolve(previewConnectionsFile(text, connections.list.value)),
     'connections.import': input => Promise.resolve(importConnections(input, connections)),
     async 'connections.test'(input, { signal }) {
@@ -94,8 +103,9 @@ async function testAllServices(
   signal: AbortSignal,
 ) {
   const { bootstrap, security, secrets, connection, registry, connect, glue } = input
+  if (connection !== null) await connections.unlock(connection)
   const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
-  const allSecrets = mergeSecrets(savedSecrets, (await withDecryptedKey(secrets)) ?? undefined)
+  const allSecrets = mergeSecrets(savedSecrets, await withDecryptedKey(secrets))
   // `route` has the tunnel's settings. If the caller omits them, the saved ones apply, so that a saved password is never sent directly.
   const savedTunnelSettings = connections.list.value.find(it => it.id === connection)?.route
   const tunnelSettings = input.route === undefined ? savedTunnelSettings : input.route

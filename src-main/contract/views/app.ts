@@ -144,7 +144,9 @@ export interface ConnectionView {
     /** For temporary AWS keys. */
     readonly sessionToken?: boolean
     readonly route?: readonly TunnelSecretName[]
-    /** `session`: there is no keychain, so the secrets are lost when the app exits. */
+    /** Set if the list above may lack secrets, because an earlier release saved them and the keychain has not been asked since. */
+    readonly isIncomplete?: true
+    /** `session`: no keychain is available, so the secrets are lost when the app exits. */
     readonly where: 'keychain' | 'session'
   }
 }

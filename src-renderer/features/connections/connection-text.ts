@@ -22,11 +22,12 @@ const formatSasl = (mechanism: string, user: string | null): string => (user ===
 /** Lists which secrets are stored and where, without revealing their values. */
 export function formatStoredSecrets({
   where,
+  isIncomplete,
   route: tunnelSecrets = [],
   ...storedSecrets
 }: ConnectionView['secretsKept']): string | null {
   const stored = (Object.keys(storedSecrets) as (keyof typeof storedSecrets)[]).filter(name => storedSecrets[name] === true)
-  const names = [...stored, ...tunnelSecrets].map(name => secretTexts[name])
+  const names = isIncomplete ? [secretTexts.unlisted] : [...stored, ...tunnelSecrets].map(name => secretTexts[name])
   if (names.length === 0) return null
   return `${names.join(', ')} · ${where === 'keychain' ? secretTexts.inKeychain : secretTexts.thisSession}`
 }

@@ -94,6 +94,7 @@ export const texts = {
     connectToken: 'Connect token',
     connectKey: 'Connect key',
     connectProxyPassword: 'Connect proxy password',
+    unlisted: 'Secrets',
     inKeychain: 'in the keychain',
     thisSession: 'for this session only',
     whereKeychain: 'Secrets are stored in this system’s keychain and never shown again.',

@@ -48,7 +48,7 @@ test('has its fuses set', async () => {
     nodeInspect: false,
     ownSnapshot: false,
     filePrivileges: false,
-    cookieEncryption: true,
+    cookieEncryption: false,
     asarIntegrity: true,
     onlyAsar: true,
   })

@@ -1,0 +1,20 @@
+import { listEntryKeys } from '../connections/secret-entries.ts'
+import type { SecretStore } from '../settings/secret-store.ts'
+import { isObject } from '../shared/json/is-object.ts'
+
+/** These operations name a connection, but don't contact its cluster. Those that test or save secrets unlock them themselves. */
+const offlineOperation = /^(?:app|drafts|marks|saved|settings|workspace|connections(?!\.identify))\./
+
+/**
+ * Waits for the keychain if an operation's connections have locked secrets, because clients are created synchronously. A denial is not
+ * an error here: the operation fails only if it reads a secret.
+ */
+export async function unlockSecrets(store: SecretStore, operation: string, input: unknown): Promise<void> {
+  if (offlineOperation.test(operation) || !isObject(input)) return
+  // A copy or a comparison names its second connection in a nested object.
+  const connections = [input, ...Object.values(input)].flatMap(it =>
+    isObject(it) && typeof it.connection === 'string' ? [it.connection] : [],
+  )
+  const withConnect = operation.startsWith('connect.')
+  await store.unlock?.(connections.flatMap(id => listEntryKeys(id, { withConnect })))
+}
