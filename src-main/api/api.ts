@@ -54,7 +54,7 @@ export function openApi(options: ApiOptions): ControlApi {
         },
         // A lease marks the connection as in use, so that its cluster keeps being polled during the call and for a while afterwards.
         holdConnection: connection => context.leases.hold(connection, transport),
-        unlockSecrets: (name, input) => unlockSecrets(context.secrets, name, input),
+        unlockSecrets: context.secrets.unlock && ((name, input, signal) => unlockSecrets(context.secrets, name, input, signal)),
         pendingWrites: context.pendingWrites,
         guardWrite: write => admitWriteOperation(context, write, testCluster?.after[unwrapChange(write).name as CallName]),
       }),

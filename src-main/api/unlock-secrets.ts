@@ -1,3 +1,4 @@
+import { orCancelled } from '../../broker-core/client/cancel.ts'
 import { listEntryKeys } from '../connections/secret-entries.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
 import { isObject } from '../shared/json/is-object.ts'
@@ -7,14 +8,15 @@ const offlineOperation = /^(?:app|drafts|marks|saved|settings|workspace|connecti
 
 /**
  * Waits for the keychain if an operation's connections have locked secrets, because clients are created synchronously. A denial is not
- * an error here: the operation fails only if it reads a secret.
+ * an error here: the operation fails only if it reads a secret. Resolves early if the signal aborts.
  */
-export async function unlockSecrets(store: SecretStore, operation: string, input: unknown): Promise<void> {
-  if (offlineOperation.test(operation) || !isObject(input)) return
+export async function unlockSecrets(store: SecretStore, operation: string, input: unknown, signal: AbortSignal): Promise<void> {
+  if (store.unlock === undefined || offlineOperation.test(operation) || !isObject(input)) return
   // A copy or a comparison names its second connection in a nested object.
   const connections = [input, ...Object.values(input)].flatMap(it =>
     isObject(it) && typeof it.connection === 'string' ? [it.connection] : [],
   )
   const withConnect = operation.startsWith('connect.')
-  await store.unlock?.(connections.flatMap(id => listEntryKeys(id, { withConnect })))
+  const keys = connections.flatMap(id => listEntryKeys(id, { withConnect }))
+  await orCancelled(store.unlock(keys), signal).catch(() => undefined)
 }

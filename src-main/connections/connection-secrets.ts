@@ -67,7 +67,9 @@ export function planSecretChanges(store: SecretStore, connection: string, patch:
   const patchEntry = (key: string) => {
     const before = store.read(key)
     const names = secretNames.filter(name => findEntryKey(connection, name) === key)
-    const entry = Object.fromEntries(names.map(name => [name, patch?.[name] === undefined ? (before?.[name] ?? null) : patch[name]]))
+    const entry = Object.fromEntries(
+      names.map(name => [name, patch?.[name] === undefined ? (before?.[name] ?? null) : patch[name]]),
+    )
     return listSecretNames(entry).length === 0 ? undefined : entry
   }
   return new Map(listPatchedKeys(store, connection, patch ?? {}).map(key => [key, patchEntry(key)]))
@@ -76,7 +78,8 @@ export function planSecretChanges(store: SecretStore, connection: string, patch:
 /** Waits for the keychain to decrypt and encrypt the entries that a patch changes. */
 export async function prepareSecretChanges(store: SecretStore, connection: string, patch: SecretsPatch): Promise<void> {
   await store.unlock?.(listPatchedKeys(store, connection, patch))
-  for (const entry of planSecretChanges(store, connection, patch).values()) if (entry !== undefined) await store.prepareWrite?.(entry)
+  for (const entry of planSecretChanges(store, connection, patch).values())
+    if (entry !== undefined) await store.prepareWrite?.(entry)
 }
 
 export function writeSecrets(store: SecretStore, changes: EntryChanges): void {
@@ -98,7 +101,9 @@ export async function withDecryptedKey<S extends SecretsPatch & { readonly keyPa
 
 /** Applies a patch. Reads only the secrets that the patch leaves unchanged. */
 export const mergeSecrets = (before: ConnectionSecrets, patch: SecretsPatch | null | undefined): ConnectionSecrets =>
-  storedSecrets.parse(Object.fromEntries(secretNames.map(name => [name, patch?.[name] === undefined ? before[name] : patch[name]])))
+  storedSecrets.parse(
+    Object.fromEntries(secretNames.map(name => [name, patch?.[name] === undefined ? before[name] : patch[name]])),
+  )
 
 /** Tells the UI which secrets are stored and where, without asking the keychain. The UI contract calls the tunnel `route`. */
 export function storedSecretsView(store: SecretStore, connection: string): ConnectionView['secretsKept'] {

@@ -13,7 +13,14 @@ import type { ConnectionProfile } from '../settings/settings-files.ts'
 import { directoryEndpoint } from '../log-files/opened-directory.ts'
 import type { CommandConnection } from './command-connection.ts'
 import type { OpenTarget } from './open-target.ts'
-import { noSecrets, planSecretChanges, prepareSecretChanges, readSecrets, storedSecretsView, writeSecrets } from './connection-secrets.ts'
+import {
+  noSecrets,
+  planSecretChanges,
+  prepareSecretChanges,
+  readSecrets,
+  storedSecretsView,
+  writeSecrets,
+} from './connection-secrets.ts'
 import type { ConnectionSecrets, SecretsPatch } from './connection-secrets.ts'
 import { listEntryKeys } from './secret-entries.ts'
 import { notFound, refused } from '../base/failures.ts'

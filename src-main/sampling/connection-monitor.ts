@@ -13,6 +13,7 @@ import { createTopicDetailsCache, type TopicDetailsCache } from './topics/topic-
 import type { Connections } from '../connections/connections.ts'
 import type { PollingLeases } from './polling/polling-leases.ts'
 import { createBackgroundClients } from '../records/reading/background-reads.ts'
+import { toFailure } from '../base/failures.ts'
 import { repeatEvery, type Time } from '../base/scheduling/time.ts'
 
 /** The clients, sampler and caches of a connection that is in use. */
@@ -150,14 +151,22 @@ function createDemandCheck(
     if (latestSample.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') failedAuthentications.add(connection)
     else if (hasEverSucceeded) failedAuthentications.delete(connection)
   }
+  const tryStartMonitor = (connection: string) => {
+    try {
+      // `of` starts the monitor unless it is already running.
+      monitors.of(connection)
+    } catch (error) {
+      // The password is missing, or the keychain has not released it yet. The next check tries again.
+      if (toFailure(error).code === 'BUG') throw error
+    }
+  }
   return () => {
     for (const { id, kind, backgroundLagHistory } of connections.list.value) {
       trackAuthentication(id)
       const isUnusedRemoteCluster = kind === 'foreign' && !leases.isHeld(id)
       if (!isUnusedRemoteCluster) continue
       const needsBackgroundPolling = backgroundLagHistory === true && !failedAuthentications.has(id)
-      // `of` starts the monitor unless it is already running.
-      if (needsBackgroundPolling) monitors.of(id)
+      if (needsBackgroundPolling) tryStartMonitor(id)
       else stopMonitor(id)
     }
   }

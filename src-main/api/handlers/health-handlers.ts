@@ -22,6 +22,8 @@ import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import { countReplicas } from '../../sampling/topics/replica-counts.ts'
 import { describePollFailure } from '../../sampling/polling/poll-failure.ts'
 import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
+import type { SecretStore } from '../../settings/secret-store.ts'
+import { unlockSecrets } from '../unlock-secrets.ts'
 
 const pollIntervalMs = 5_000
 const timeoutMs = 8_000
@@ -30,6 +32,7 @@ const samplesPerPoint = 10
 
 interface HealthSources {
   readonly timers: Timers
+  readonly secrets: SecretStore
   readonly clusters: Pick<Clusters, 'client'>
   readonly monitors: Pick<ConnectionMonitors, 'find'>
   readonly host: ClusterHost | undefined
@@ -65,6 +68,8 @@ async function pollHealth(
   report: (health: ConnectionHealth) => void,
   signal: AbortSignal,
 ) {
+  // Each connection waits on its own, so that a prompt does not delay those without a password.
+  await unlockSecrets(sources.secrets, 'health.watch', { connection }, signal)
   while (!signal.aborted) {
     const health = await checkHealth(connection, sources, signal)
     report(health)

@@ -1,6 +1,7 @@
 // Handlers that list, add, change, remove and test connections. A connection is the app's entry for a cluster: its bootstrap servers, its
 // security settings, its tunnel (`route`), and the addresses of its schema registry, AWS Glue registry and Kafka Connect.
 // In the workbench, `connections` stores these settings and their secrets, and `clusters` holds the Kafka client of each connection.
+import { orCancelled } from '../../../broker-core/client/cancel.ts'
 import { clientSecurity, mergeSecrets, noSecrets, withDecryptedKey } from '../../connections/connection-secrets.ts'
 import type { Connections } from '../../connections/connections.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
@@ -103,7 +104,7 @@ async function testAllServices(
   signal: AbortSignal,
 ) {
   const { bootstrap, security, secrets, connection, registry, connect, glue } = input
-  if (connection !== null) await connections.unlock(connection)
+  if (connection !== null) await orCancelled(connections.unlock(connection), signal)
   const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
   const allSecrets = mergeSecrets(savedSecrets, await withDecryptedKey(secrets))
   // `route` has the tunnel's settings. If the caller omits them, the saved ones apply, so that a saved password is never sent directly.

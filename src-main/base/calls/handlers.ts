@@ -52,7 +52,7 @@ export interface DispatcherOptions {
   /** Returns handlers that include the one for `name`. An operation without a handler is rejected with REFUSED. */
   loadHandlers(name: keyof Handlers): Partial<Handlers> | Promise<Partial<Handlers>>
   /** Awaited before every operation, and before `guardWrite`, because it may wait for the user. */
-  unlockSecrets?(name: keyof Handlers, input: unknown): Promise<void>
+  readonly unlockSecrets?: ((name: keyof Handlers, input: unknown, signal: AbortSignal) => Promise<void>) | undefined
   /** Called before every operation that writes. Throws to reject it, or returns a function that wraps its handler. */
   guardWrite?(write: WriteOperation): Promise<(handler: AnyHandler) => AnyHandler>
   /** Ends the operations that write when their cluster is replaced. A worker process has none, because it is killed instead. */

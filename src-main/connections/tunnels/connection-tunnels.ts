@@ -26,9 +26,17 @@ export function connectionTunnels(connections: Connections): ConnectionTunnels {
     const secrets = connections.secrets(id)
     return [settings, settings?.tunnel?.kind === 'kubectl' && bootstrap, ...tunnelSecretNames.map(name => secrets[name])]
   }
+  const hasInputs = (id: string, inputs: unknown) => {
+    try {
+      return isDeepStrictEqual(inputs, listInputs(id))
+    } catch {
+      // A secret is locked, so another instance of the app has saved it since the tunnel was opened.
+      return false
+    }
+  }
   const closeOutdated = (id: string) => {
     const cached = cache.get(id)
-    if (cached === undefined || isDeepStrictEqual(cached.inputs, listInputs(id))) return
+    if (cached === undefined || hasInputs(id, cached.inputs)) return
     cached.tunnel.close()
     cache.delete(id)
   }

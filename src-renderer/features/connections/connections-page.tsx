@@ -64,7 +64,7 @@ export function ConnectionsPage() {
       {dialogTarget !== null && (
         <ConnectionDialog
           key={typeof dialogTarget === 'string' ? dialogTarget : dialogTarget.id}
-          view={typeof dialogTarget === 'string' ? undefined : dialogTarget}
+          view={typeof dialogTarget === 'string' ? undefined : withLatestSecrets(dialogTarget, connections)}
           startsWithPaste={dialogTarget === 'paste'}
           onSaved={connection => {
             setSaveCount(saveCount + 1)
@@ -100,3 +100,9 @@ function RemoveDialog({ view, onClose }: { readonly view: ConnectionView; readon
     </ConfirmDialog>
   )
 }
+
+/** The list of stored secrets may be completed while the dialog is open, when the keychain responds. */
+const withLatestSecrets = (view: ConnectionView, connections: readonly ConnectionView[]): ConnectionView => ({
+  ...view,
+  secretsKept: (connections.find(it => it.id === view.id) ?? view).secretsKept,
+})

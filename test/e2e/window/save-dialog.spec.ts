@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, test } from '@playwright/test'
 import { workbench } from '../../helpers/app/browser-workbench.ts'
 import { type Desktop, startDesktop } from './desktop.ts'
@@ -35,4 +35,17 @@ test('exports through the Save dialog of the system, which may be cancelled', as
   await dialog.getByRole('button', { name: 'Export…' }).click()
   await expect(dialog.getByLabel('Written to')).toHaveText(path)
   expect(readFileSync(path, 'utf8')).toContain('first order')
+
+  // The next dialog opens in the folder that was used last.
+  await desktop.inMain(({ dialog }) => {
+    dialog.showSaveDialog = (...args: unknown[]) => {
+      process.env['SAVE_PATH'] = (args.at(-1) as Electron.SaveDialogOptions).defaultPath
+      return Promise.resolve({ canceled: true, filePath: '' })
+    }
+  })
+  await page.keyboard.press('Escape')
+  await page.getByRole('button', { name: 'Export and import' }).click()
+  await page.getByRole('menuitem', { name: 'Export…' }).click()
+  await page.getByRole('dialog', { name: 'Export saved' }).getByRole('button', { name: 'Export…' }).click()
+  await expect.poll(async () => dirname((await desktop.inMain(() => process.env['SAVE_PATH'])) ?? '')).toBe(desktop.dataFolder)
 })

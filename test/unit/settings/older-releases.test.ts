@@ -51,7 +51,7 @@ it('keeps the address and the secrets of Kafka Connect while an older release ch
   const { id } = before.add({ ...profile, connect }, { password: 'old', connectPassword: 's3cret' })
   for (const fixed of ['local', 'opened']) before.update(fixed, { connect })
   expect(read().profiles).toEqual([{ ...profile, id }])
-  store.write(id, '{"password":"new"}')
+  store.write(id, { password: 'new' })
 
   const { connections } = start()
   expect(['local', 'opened', id].map(it => connections.get(it).connect)).toEqual([connect, null, connect])

@@ -3,6 +3,7 @@ import { KafkaClientError } from '../../../../broker-core/client/client-error.ts
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { noMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ConnectionHealth } from '../../../../src-main/contract/views/cluster.ts'
+import { sessionSecrets } from '../../../../src-main/settings/secret-store.ts'
 import { healthHandlers } from '../../../../src-main/api/handlers/health-handlers.ts'
 import { nodeTimers } from '../../../../broker-core/kafka/env/node/timers.ts'
 import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
@@ -32,9 +33,14 @@ function watch(...connections: string[]) {
   }
   const context = { signal: new AbortController().signal, caller: { id: '', onClose: () => undefined } }
   const findingsOf = () => expect.unreachable('no sampler is started for the list')
-  return healthHandlers({ timers: nodeTimers, clusters, monitors: { find: () => undefined }, host: undefined, findingsOf })[
-    'health.watch'
-  ]({ connections }, context)
+  return healthHandlers({
+    timers: nodeTimers,
+    secrets: sessionSecrets(),
+    clusters,
+    monitors: { find: () => undefined },
+    host: undefined,
+    findingsOf,
+  })['health.watch']({ connections }, context)
 }
 
 it('reports the health of a cluster while another does not respond', async () => {
