@@ -28,7 +28,7 @@ function createPrompt(answer?: 'allow' | 'deny') {
     if ((await answered.promise) === 'deny') throw new Error('Encryption is not available')
   }
   const safeStorage = {
-    getSelectedStorageBackend: () => 'gnome_libsecret' as const,
+    getSelectedStorageBackend: (): 'gnome_libsecret' => 'gnome_libsecret',
     encryptStringAsync: (text: string) => waitForAccess().then(() => seal(text)),
     decryptStringAsync: (encrypted: Buffer) =>
       waitForAccess().then(() => ({ result: unseal(encrypted), shouldReEncrypt: false })),
@@ -137,7 +137,7 @@ describe('a keychain that has not responded', () => {
     const { folder, id } = await saveConnections()
     const prompt = createPrompt()
     const app = await startApp(folder, prompt.safeStorage)
-    await app.call('connections.update', { connection: id, backgroundLagHistory: true })
+    app.connections.update(id, { backgroundLagHistory: true })
     await app.time.advance(2_000)
     expect([prompt.callCount, app.monitors.find(id)]).toEqual([1, undefined])
     prompt.answer('allow')
@@ -149,7 +149,7 @@ describe('a keychain that has not responded', () => {
 
 // On Linux, the asynchronous calls fall back to a publicly known key instead of failing.
 const publicKeyFallback = {
-  getSelectedStorageBackend: () => 'gnome_libsecret' as const,
+  getSelectedStorageBackend: (): 'gnome_libsecret' => 'gnome_libsecret',
   encryptStringAsync: (text: string) => Promise.resolve(seal(text, 'v10')),
   decryptStringAsync: () => Promise.reject(new Error('temporarily unavailable')),
 }
@@ -180,7 +180,11 @@ describe.each([
 
 it('does not take basic_text for a keychain', async () => {
   const prompt = createPrompt('allow')
-  const app = await startApp(scratchFolder(), { ...prompt.safeStorage, getSelectedStorageBackend: () => 'basic_text' }, 'linux')
+  const app = await startApp(
+    scratchFolder(),
+    { ...prompt.safeStorage, getSelectedStorageBackend: (): 'basic_text' => 'basic_text' },
+    'linux',
+  )
   const { secretsKept } = await app.call('connections.add', { ...plain, secrets: secured.secrets })
   expect([secretsKept.where, prompt.callCount]).toEqual(['session', 0])
 })
@@ -189,7 +193,7 @@ it.each([
   { calls: 'asynchronous', safeStorage: createPrompt('allow').safeStorage },
   {
     calls: 'blocking',
-    safeStorage: { getSelectedStorageBackend: () => 'kwallet6' as const, encryptString: seal, decryptString: unseal },
+    safeStorage: { getSelectedStorageBackend: (): 'kwallet6' => 'kwallet6', encryptString: seal, decryptString: unseal },
   },
 ])('reads what 0.6.0 saved, and writes its format, with the $calls calls', async ({ safeStorage }) => {
   const { folder, id, replaceEntry, readFile } = await saveConnections()
