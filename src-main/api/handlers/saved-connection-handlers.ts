@@ -26,14 +26,14 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
     'connections.watch': (input, { signal }) =>
       input?.includesPractice === true ? connections.list.read(signal) : watchWithoutPractice(connections, signal),
     // `withDecryptedKey` replaces a password-protected private key in the secrets with the plain key.
-    async 'connections.add'({ secrets, isKept: outlastsRestart, ...profile }) {
+    async 'connections.add'({ secrets, isKept: outlastsRestart, ...profile }, { signal }) {
       const secretsPatch = await withDecryptedKey(secrets)
-      await connections.prepareSecrets(null, secretsPatch)
+      await orCancelled(connections.prepareSecrets(null, secretsPatch), signal)
       return connections.add(profile, secretsPatch ?? null, outlastsRestart)
     },
-    async 'connections.update'({ connection, secrets, ...patch }) {
+    async 'connections.update'({ connection, secrets, ...patch }, { signal }) {
       const secretsPatch = await withDecryptedKey(secrets)
-      await connections.prepareSecrets(connection, secretsPatch)
+      await orCancelled(connections.prepareSecrets(connection, secretsPatch), signal)
       const view = connections.update(connection, omitUndefined(patch), secretsPatch)
       const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
       const needsNewClient = changesClientSecrets(secrets) || clientSettings.some(it => it !== undefined)
@@ -56,9 +56,10 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
     async *'connections.audit'({ connection }, { signal }) {
       yield* (await workbench.auditLog()).read(connection, signal)
     },
-    async 'connections.export'(input) {
+    async 'connections.export'(input, { signal }) {
       // The file says which secrets its recipient has to enter.
-      for (const id of input.connections) if (connections.get(id).secretsKept.isIncomplete) await connections.unlock(id)
+      for (const id of input.connections)
+        if (connections.get(id).secretsKept.isIncomplete) await orCancelled(connections.unlock(id), signal)
       return formatConnectionsFile(input.connections.map(id => connections.get(id)))
     },
     'connections.previewImport': ({ text }) => Promise.resolve(previewConnectionsFile(text, connections.list.value)),

@@ -122,6 +122,17 @@ describe('a keychain that has not responded', () => {
     await expect(waiting).rejects.toThrow('cancelled')
   })
 
+  it('lets the user cancel saving a password', async () => {
+    const prompt = createPrompt()
+    const app = await startApp(scratchFolder(), prompt.safeStorage)
+    const cancellation = new AbortController()
+    const saving = app.call('connections.add', { ...plain, secrets: secured.secrets }, cancellation.signal)
+    await prompt.opened
+    cancellation.abort()
+    await expect(saving).rejects.toMatchObject({ code: 'CANCELLED' })
+    expect(app.connections.list.value).toEqual([])
+  })
+
   it('lets a waiting call connect once access is allowed', async () => {
     const { folder, id } = await saveConnections()
     const prompt = createPrompt()
