@@ -11,13 +11,14 @@ import { openAppLog, type AppLog } from '../base/process/app-log.ts'
 import { brokersInThreads, brokerThreadEntry, prepareInStages } from '../local-cluster/brokers/broker-thread.ts'
 import { defaultBrokers } from '../local-cluster/cluster-shape.ts'
 import { parseOpenTarget } from '../connections/open-target.ts'
-import { isPageLink, toLinkHash } from '../shared/cluster-link.ts'
+import { isObject } from '../shared/json/is-object.ts'
+import { tryReadJson } from '../settings/json-file.ts'
 import { dataDirectoryOf } from '../app/data-directory.ts'
 import { findOpenedProject } from '../app/opened-project.ts'
 import type { ResolvedProject } from '../app/project-options.ts'
 import type { ServeOptions } from '../app/serve-options.ts'
-import type { RunningApp } from '../app/running-app.ts'
-import { claimInstance } from './single-instance.ts'
+import type { AppOptions, RunningApp } from '../app/running-app.ts'
+import { claimInstance, collectShowRequests } from './single-instance.ts'
 import { mainWindow, type MainWindow } from './main-window.ts'
 import { emptyMenus } from './menu.ts'
 import { servePage, providePorts } from './page.ts'
@@ -26,7 +27,7 @@ import { openDesktopSession } from './desktop-session.ts'
 import { flushWindows } from './unsaved-work.ts'
 import { locateWorkspace } from '../settings/workspace-files.ts'
 import { isStartedByLink, type WindowRequest } from './launch-request.ts'
-import { connectionHash, pageOfTarget } from './shown-connection.ts'
+import { findOtherCluster } from './shown-connection.ts'
 import type { ExitStep } from './updates.ts'
 import { splitLaunchArguments } from './window-options.ts'
 import { confinePages } from './window.ts'
@@ -122,6 +123,7 @@ async function resolveLaunch(
 }
 
 async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit, onOpened }: StartCallbacks): Promise<void> {
+  const showRequests = collectShowRequests(isEnding)
   const log = openAppLog(join(app.getPath('userData'), 'logs', 'brokerbench.log'), Date.now)
   // Errors and warnings also go to the log file, because an app that was started from its icon has no terminal.
   onComplaint(log.add)
@@ -130,34 +132,34 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
   const icon = join(mainFolder, '..', '..', 'assets', 'icon.png')
   logStartup(packageInfo, log)
   const { request, cluster } = await resolveLaunch(launch)
-  // `open` is a cluster address or a log directory to show instead of the local cluster.
   const target = request.open === undefined ? undefined : parseOpenTarget(request.open)
-  // A page link can be for any of the user's clusters, so the app starts as usual.
-  const options = { ...cluster, open: target?.kind === 'link' ? undefined : target }
-  const claim = claimInstance(options, request, isEnding)
-  if (!claim.isFirst) {
+  // Only a log directory replaces the local cluster. A link or an address is shown once the app is open, by `handleShowRequest`.
+  const options = { ...cluster, open: target?.kind === 'directory' ? target : undefined }
+  const dataDirectory = dataDirectoryOf(options)
+  if (!claimInstance(dataDirectory, options.open?.path, request)) {
     printError('another instance is already running; bringing its window to the front')
     return app.exit(0)
   }
   // The page loads before the rest of the app, so its message port and any warnings wait for this promise.
   const running = deferred<RunningApp>()
   const warn = (problem: string) => void running.promise.then(({ notices }) => notices.add('warning', 'Window', problem))
-  const dataDirectory = dataDirectoryOf(options)
   const projectName = cluster.project && basename(cluster.project.folder)
   if (projectName !== undefined) {
     const { takeOverProject } = await import('./running-project.ts')
     if (!(await takeOverProject(projectName, dataDirectory))) return app.exit(0)
   }
   const session = openDesktopSession(locateWorkspace(dataDirectory, options.open), warn)
-  const stopMemory = {
-    // Opening a project starts it, as `up` does.
-    wasStopped: projectName === undefined && session.value.isClusterStopped,
-    remember: (isClusterStopped: boolean) => session.change({ isClusterStopped }),
-  }
+  // On macOS, the link that has started the app may arrive after Electron is ready, so this is checked again when the cluster is opened.
+  const findLinkedCluster = () =>
+    projectName === undefined
+      ? findOtherCluster(request.open ?? showRequests.lastLink, () => readClusterId(dataDirectory))
+      : undefined
+  // Opening a project starts it, as `up` does. A start for another cluster leaves the local one's ports to other programs.
+  const staysStopped = () => (projectName === undefined && session.value.isClusterStopped) || findLinkedCluster() !== undefined
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   // One broker's thread loads beside the page; more would slow the page down. The others load beside the rest of the app.
   const pageLoaded = deferred<void>()
-  const startsCluster = options.open === undefined && !stopMemory.wasStopped
+  const startsCluster = options.open === undefined && !staysStopped()
   const prepared = prepareInStages(threads, startsCluster ? (options.brokers ?? defaultBrokers) : 0, pageLoaded.promise)
   await app.whenReady()
   // Restrict what pages may do before the first one loads.
@@ -166,24 +168,19 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
   providePorts(port => void running.promise.then(({ serveUi }) => serveUi(port)))
   const stateStore = openDesktopState(join(app.getPath('userData'), 'program.json'), warn)
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
-  const window = mainWindow({ files, stateStore, projectName, instanceName: toInstanceName(request, dataDirectory) }, session)
-  await showWindowAndWait(window, await findInitialHash(request))
+  const instanceName = toInstanceName(request.args, dataDirectory, options.open && request.open)
+  const window = mainWindow({ files, stateStore, projectName, instanceName }, session)
+  await showWindowAndWait(window)
   if (isEnding()) return
   pageLoaded.resolve()
   await prepared
   const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
   const showNotification = createSystemNotifier(window, files.icon)
-  const opened = await openDesktop({
-    ...options,
-    mainFolder,
-    version: packageInfo.version,
-    threads,
-    stopMemory,
-    showNotification,
-  })
+  const stopMemory = { wasStopped: staysStopped(), remember: (isClusterStopped: boolean) => session.change({ isClusterStopped }) }
+  const appOptions = { ...options, mainFolder, version: packageInfo.version, threads, stopMemory, showNotification }
+  const opened = await openWithFallback(open => openDesktop({ ...appOptions, open }), options.open, findLinkedCluster())
   onOpened(opened)
   running.resolve(opened)
-  const { secondInstances } = claim
   runWindow({
     running: opened,
     window,
@@ -194,7 +191,7 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
     isEnding,
     quit,
     log,
-    secondInstances,
+    showRequests,
     dataDirectory,
   })
   // The window shows the error. Brokers that did start keep running.
@@ -202,13 +199,35 @@ async function start(mainFolder: string, launch: WindowRequest, { isEnding, quit
   await opened.api.startMonitoring()
 }
 
+function readClusterId(dataDirectory: string): unknown {
+  const file = tryReadJson(join(dataDirectory, 'cluster.json'))
+  return isObject(file) ? file.clusterId : undefined
+}
+
+/** A link to another cluster also works if the local cluster cannot be opened, for example because `serve` is running it. */
+async function openWithFallback(
+  open: (target: AppOptions['open']) => Promise<RunningApp>,
+  logDirectory: AppOptions['open'],
+  linkedCluster: readonly string[] | undefined,
+): Promise<RunningApp> {
+  try {
+    return await open(logDirectory)
+  } catch (error) {
+    if (linkedCluster === undefined || !(error instanceof Error && error.name === 'ClusterRefusal')) throw error
+    // A target of this kind opens neither the local cluster nor a connection of its own.
+    const opened = await open({ kind: 'link', bootstrap: linkedCluster, text: linkedCluster.join() })
+    opened.notices.add('info', 'The local cluster is unavailable until you restart the app', error.message)
+    return opened
+  }
+}
+
 /** A page that does not load must not keep the brokers from starting. */
 const pageLoadTimeoutMs = 3_000
 
 /** Resolves when the page has loaded. Serving the page needs this thread, which would otherwise be busy loading the rest of the app. */
-function showWindowAndWait(window: MainWindow, hash: string | undefined): Promise<void> {
+function showWindowAndWait(window: MainWindow): Promise<void> {
   Menu.setApplicationMenu(Menu.buildFromTemplate(emptyMenus(process.platform)))
-  window.show(hash)
+  window.show()
   return new Promise(resolve => {
     setTimeout(resolve, pageLoadTimeoutMs)
     BrowserWindow.getAllWindows()[0]?.webContents.once('dom-ready', () => resolve())
@@ -233,15 +252,7 @@ function logStartup({ version }: PackageInfo, log: AppLog): void {
  * Several instances of the app can run at once, and each saves its window positions under its own name. The name is empty for the
  * instance that runs the default cluster. Its main window then keeps the position that older releases have saved.
  */
-function toInstanceName({ open = '', args }: WindowRequest, dataDirectory: string): string {
-  const shown = isPageLink(open) ? '' : open
-  return shown === '' && !args.some(argument => /^--(data|file)/.test(argument)) ? '' : `${dataDirectory} ${shown}`
-}
-
-/** Returns the URL hash of the page to show first, or undefined if the request names no connection and nothing to open. */
-async function findInitialHash({ open, connection }: WindowRequest): Promise<string | undefined> {
-  if (open === undefined) return connection === undefined ? undefined : connectionHash(connection)
-  if (isPageLink(open)) return toLinkHash(open)
-  const { openedConnection } = await import('../connections/connections.ts')
-  return connectionHash(openedConnection, pageOfTarget(parseOpenTarget(open)))
+function toInstanceName(args: readonly string[], dataDirectory: string, logDirectory = ''): string {
+  const isDefault = logDirectory === '' && !args.some(argument => /^--(data|file)/.test(argument))
+  return isDefault ? '' : `${dataDirectory} ${logDirectory}`
 }

@@ -25,7 +25,7 @@ export interface WindowRequest {
   readonly kind: 'window'
   /** Options that `serve` also accepts. */
   readonly args: readonly string[]
-  /** `HOST:PORT` or a log directory to show instead of the local cluster, or a project to run. */
+  /** A link, `HOST:PORT` or a log directory to show, or a project to run. */
   readonly open: string | undefined
   /** The id of the saved connection to show first. */
   readonly connection: string | undefined

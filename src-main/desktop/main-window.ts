@@ -68,9 +68,10 @@ export function mainWindow(options: Omit<WindowStart, 'hash' | 'number' | 'open'
       window.show()
       window.focus()
       if (hash === undefined) return
-      // A page that is still loading would miss the message, so it is navigated by URL instead.
-      if (window.webContents.isLoadingMainFrame()) void window.loadURL(new URL(hash, window.webContents.getURL()).href)
-      else window.webContents.send(showPage, hash)
+      const send = () => window.webContents.send(showPage, hash)
+      // A page that is still loading would miss the message.
+      if (window.webContents.isLoadingMainFrame()) window.webContents.once('did-stop-loading', send)
+      else send()
     },
     openAnother(hash = '') {
       if (windows.size === 0) return restoreWindows(hash)

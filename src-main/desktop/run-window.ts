@@ -1,11 +1,13 @@
-// Connects the desktop app's open window to the menu bar, the update check, later launches of the app, and the handling of its closing.
+// Connects the desktop app's open window to the menu bar, the update check, requests to show a cluster, and the handling of its closing.
 import { app, BrowserWindow, dialog } from 'electron'
 import type { PackageInfo } from '../base/process/installation.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import { localConnection } from '../connections/connections.ts'
-import { handleSecondInstance } from './second-instance.ts'
-import type { SecondInstanceRequests } from './single-instance.ts'
-import { knownConnections } from './known-connections.ts'
+import { localBrokerAddress } from '../local-cluster/cluster-ports.ts'
+import { isPortUsable } from '../local-cluster/port-choice.ts'
+import { handleShowRequest } from './show-request.ts'
+import type { ShowRequests } from './single-instance.ts'
+import { knownConnections, type LocalAddressUser } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import { CloseBehaviour } from './close-behaviour.ts'
 import { watchClusterMenu } from './menu.ts'
@@ -30,15 +32,14 @@ export interface WindowParts {
   /** The directory that contains the settings. */
   readonly dataDirectory: string
   readonly log: AppLog
-  /** What to open when the user launches the app again while it is running. */
-  readonly secondInstances: SecondInstanceRequests
+  readonly showRequests: ShowRequests
   /** Whether the app is already quitting. */
   readonly isEnding: () => boolean
   /** Quits the app, and runs `lastStep` at the very end, for example to install an update. */
   readonly quit: (lastStep: ExitStep) => void
 }
 
-/** Sets up everything around the window: menus, tray icon, second instances and updates. */
+/** Sets up everything around the window: menus, tray icon, links and updates. */
 export function runWindow(parts: WindowParts): void {
   const { running, window, stateStore, files, packageInfo, isEnding } = parts
   // Only an installed app that has a release page checks for updates.
@@ -54,7 +55,11 @@ export function runWindow(parts: WindowParts): void {
   const updateMenus = (): void => refreshMenus({ ...appInfo, running, window, connections, stateStore, updates })
   const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, updateMenus)
   // The menu lists the saved connections, which it gets through the same API as the UI, for as long as the app runs.
-  const connections = knownConnections(bridgeTo(running.api.dispatcher('ui'), 'menu'), updateMenus, new AbortController().signal)
+  const connections = knownConnections(bridgeTo(running.api.dispatcher('ui'), 'menu'), {
+    onChange: updateMenus,
+    findLocalAddressUser: address => findLocalAddressUser(running, address),
+    signal: new AbortController().signal,
+  })
   const closeBehaviour = new CloseBehaviour({
     stateStore,
     findClusterAddress: () => findClusterAddress(running),
@@ -74,8 +79,9 @@ export function runWindow(parts: WindowParts): void {
   app.on('browser-window-created', (_event, created) => attachPageMenus(created))
   app.on('activate', () => window.show())
   app.on('window-all-closed', () => closeBehaviour.onAllWindowsClosed())
-  parts.secondInstances.onRequest(
-    request => void handleSecondInstance(request, { running, window, connections, args: parts.request.args }),
+  parts.showRequests.onRequest(
+    parts.request,
+    request => void handleShowRequest(request, { running, window, connections, args: parts.request.args }),
   )
   if (running.cluster !== undefined) void watchClusterMenu(running.cluster.host.view, updateMenus, new AbortController().signal)
 }
@@ -114,6 +120,11 @@ const createRestartPrompt = (version: string, address: string | undefined) => ({
   buttons: ['Install and Restart', 'Later'],
   cancelId: 1,
 })
+
+async function findLocalAddressUser(running: RunningApp, address: string): Promise<LocalAddressUser> {
+  if (findClusterAddress(running) !== undefined) return 'cluster'
+  return (await isPortUsable(localBrokerAddress, Number(address.split(':').at(-1)))) ? 'nobody' : 'other'
+}
 
 /** Returns the address of the local cluster, or undefined unless it is running or starting. */
 function findClusterAddress({ cluster }: RunningApp): string | undefined {

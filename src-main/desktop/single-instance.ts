@@ -3,14 +3,12 @@ import { app } from 'electron'
 import { createHash } from 'node:crypto'
 import { mkdirSync, statSync } from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
-import { dataDirectoryOf } from '../app/data-directory.ts'
-import type { AppOptions } from '../app/running-app.ts'
 import { ownProgram } from '../base/process/installation.ts'
 import { isClusterLink, type WindowRequest } from './launch-request.ts'
 
-/** The request that a second instance sends to the running one. */
-export interface SecondInstanceRequest {
-  /** Bootstrap servers (`HOST:PORT,…`) of the cluster to show. */
+/** What a launch of the app, or a link on macOS, asks the app to show. A second instance sends it to the running one. */
+export interface ShowRequest {
+  /** A link, the bootstrap servers (`HOST:PORT,…`) of a cluster, or a log directory. */
   readonly open: string | null
   /** The id of a saved connection to show. */
   readonly connection: string | null
@@ -25,7 +23,7 @@ export interface SecondInstanceRequest {
  * Electron has only one lock, in its `userData` folder. To get a lock per resource, `userData` briefly points to a folder that is named
  * after the resource. That folder must be local: on a network drive, a lock that another machine left behind would stay forever.
  */
-function acquireInstanceLock(resource: string, requestForOther: SecondInstanceRequest): boolean {
+function acquireInstanceLock(resource: string, requestForOther: ShowRequest): boolean {
   const profile = app.getPath('userData')
   const name = createHash('sha256').update(`${profile}\0${resource}`).digest('hex').slice(0, 16)
   const folder = createLockFolder(name)
@@ -53,58 +51,55 @@ function createLockFolder(name: string): string | undefined {
   }
 }
 
-export interface Claim {
-  /** False if another instance is already running. That instance has been told to show its window. */
-  readonly isFirst: boolean
-  readonly secondInstances: SecondInstanceRequests
-}
-
-/** Requests from further launches of the app, and from links on macOS, while this instance is running. */
-export interface SecondInstanceRequests {
-  /** Calls the listener immediately for requests that have already arrived. */
-  onRequest(listener: (request: SecondInstanceRequest) => void): void
-}
+const toShowRequest = ({ open, connection, args }: WindowRequest): ShowRequest => ({
+  open: open ?? null,
+  connection: connection ?? null,
+  options: args,
+})
 
 /**
- * Decides whether this launch becomes an instance of the app, or hands its request to a running one.
- * - There is one instance per data directory, which runs the local cluster.
- * - `--open HOST:PORT` is handed to that instance if it is running, and otherwise starts one that shows only other clusters.
- * - `--open` with a log directory gets one instance per log directory, because that is read without a cluster.
+ * Returns whether this launch becomes an instance of the app. Otherwise its request has been handed to the running one.
+ * There is one instance per data directory, and one per log directory, because that is read without a cluster.
  */
-export function claimInstance(
-  options: Pick<AppOptions, 'dataDirectory' | 'open'>,
-  { open, connection, args }: WindowRequest,
-  isEnding: () => boolean,
-): Claim {
-  const dataDirectory = dataDirectoryOf(options)
-  const requestForOther = { open: open ?? null, connection: connection ?? null, options: args }
-  const secondInstances = collectSecondInstanceRequests(isEnding)
-  if (options.open?.kind === 'directory')
-    return { isFirst: acquireInstanceLock(`folder ${resolve(options.open.path)}`, requestForOther), secondInstances }
-  const isFirstForCluster = acquireInstanceLock(`cluster ${dataDirectory}`, requestForOther)
-  if (!isFirstForCluster || options.open === undefined) return { isFirst: isFirstForCluster, secondInstances }
-  // This instance will not run the local cluster, so it leaves that lock to a later launch.
-  app.releaseSingleInstanceLock()
-  return { isFirst: acquireInstanceLock(`other clusters ${dataDirectory}`, requestForOther), secondInstances }
+export function claimInstance(dataDirectory: string, logDirectory: string | undefined, launch: WindowRequest): boolean {
+  const resource = logDirectory === undefined ? `cluster ${dataDirectory}` : `folder ${resolve(logDirectory)}`
+  return acquireInstanceLock(resource, toShowRequest(launch))
 }
 
-function collectSecondInstanceRequests(isEnding: () => boolean): SecondInstanceRequests {
-  let listener: ((request: SecondInstanceRequest) => void) | undefined
-  const waiting: SecondInstanceRequest[] = []
-  const deliver = (request: SecondInstanceRequest) => (listener === undefined ? void waiting.push(request) : listener(request))
-  // macOS passes links as events instead of arguments. The one that has started the app arrives before the app is ready.
+/** The requests of this launch, of further launches, and of links on macOS. */
+export interface ShowRequests {
+  /** The last link that macOS has passed so far. */
+  readonly lastLink: string | undefined
+  /** Calls the listener immediately for this launch, and then for the requests that have already arrived. */
+  onRequest(launch: WindowRequest, listener: (request: ShowRequest) => void): void
+}
+
+/** Call this before Electron is ready, or the link that has started the app on macOS may be missed. */
+export function collectShowRequests(isEnding: () => boolean): ShowRequests {
+  let listener: ((request: ShowRequest) => void) | undefined
+  let lastLink: string | undefined
+  const waiting: ShowRequest[] = []
+  const deliver = (request: ShowRequest) => (listener === undefined ? void waiting.push(request) : listener(request))
+  // macOS passes links as events instead of arguments.
   app.on('open-url', (event, link) => {
     event.preventDefault()
-    if (isClusterLink(link) && !isEnding()) deliver({ open: link, connection: null, options: [] })
+    if (!isClusterLink(link) || isEnding()) return
+    lastLink = link
+    deliver({ open: link, connection: null, options: [] })
   })
   app.on('second-instance', (_event, argv, _folder, request) => {
     // If the app is shutting down, relaunch it afterwards, so that the user need not wait for the brokers to stop.
     if (isEnding()) app.relaunch({ args: argv.slice(1), execPath: ownProgram() })
-    else deliver(request as SecondInstanceRequest)
+    else deliver(request as ShowRequest)
   })
   return {
-    onRequest(next) {
+    get lastLink() {
+      return lastLink
+    },
+    onRequest(launch, next) {
       listener = next
+      // A plain launch already has its window, which must not take the focus a second time.
+      if (launch.open !== undefined || launch.connection !== undefined) next(toShowRequest(launch))
       for (const request of waiting.splice(0)) next(request)
     },
   }

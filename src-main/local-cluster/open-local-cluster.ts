@@ -46,6 +46,7 @@ class ClusterRefusal extends Error {
 
 /** Lets the desktop app keep a cluster stopped across launches. */
 export interface StopMemory {
+  /** Also true if the app was started for another cluster, which is not remembered. */
   readonly wasStopped: boolean
   readonly remember: (isStopped: boolean) => void
 }

@@ -17,15 +17,17 @@ export interface Desktop {
   readonly dataFolder: string
   /** Starts the app a second time with these additional arguments, and returns its output once it has exited. */
   startAgain(...words: readonly string[]): Promise<string>
-  /** Ends the app with this signal, and starts it again with the same folders and ports. */
-  restart(signal: NodeJS.Signals): Promise<Desktop>
+  /** Ends the app with this signal, and starts it again with the same folders and ports. `entry` is a script that loads the app. */
+  restart(signal: NodeJS.Signals, entry?: string): Promise<Desktop>
   /** Quits the app and removes its files. */
   close(): Promise<void>
 }
 
 /** Starts the desktop app like `npm start`, with free ports and temporary folders. */
-export async function startDesktop(options: { executablePath?: string } = {}): Promise<Desktop> {
-  const dataFolder = newDataFolder()
+export async function startDesktop(
+  options: { executablePath?: string; dataFolder?: string; entry?: string } = {},
+): Promise<Desktop> {
+  const dataFolder = options.dataFolder ?? newDataFolder()
   const profileFolder = newDataFolder()
   const port = await freePortRun(3)
   const executablePath = options.executablePath ?? process.env['BROKERBENCH_ELECTRON']
@@ -40,7 +42,7 @@ export async function startDesktop(options: { executablePath?: string } = {}): P
     '--data',
     dataFolder,
   ]
-  return await launch({ executablePath, args, port, dataFolder, profileFolder })
+  return await launch({ executablePath, args, port, dataFolder, profileFolder }, options.entry)
 }
 
 interface Launch extends Pick<Desktop, 'port' | 'dataFolder'> {
@@ -49,9 +51,9 @@ interface Launch extends Pick<Desktop, 'port' | 'dataFolder'> {
   readonly profileFolder: string
 }
 
-async function launch(options: Launch): Promise<Desktop> {
+async function launch(options: Launch, entry = projectFolder): Promise<Desktop> {
   const { executablePath, args, port, dataFolder, profileFolder } = options
-  const app = await electron.launch({ executablePath, args })
+  const app = await electron.launch({ executablePath, args: args.map(it => (it === projectFolder ? entry : it)) })
   // The app responds to `beforeunload` itself. Without a listener, Playwright would try to as well.
   app.context().on('dialog', () => undefined)
   const page = await app.firstWindow({ timeout: 90_000 })
@@ -65,11 +67,11 @@ async function launch(options: Launch): Promise<Desktop> {
       const { stderr } = await promisify(execFile)(executablePath, [...args, ...words])
       return stderr
     },
-    async restart(signal) {
+    async restart(signal, nextEntry) {
       const exited = once(app.process(), 'exit')
       process.kill(await inMain(app, () => process.pid, undefined), signal)
       await exited
-      return await launch(options)
+      return await launch(options, nextEntry)
     },
     async close() {
       await app.close()

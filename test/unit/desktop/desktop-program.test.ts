@@ -5,9 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { openAppLog, withoutSecrets } from '../../../src-main/base/process/app-log.ts'
 import { watched } from '../../../src-main/base/scheduling/watch.ts'
 import { connectionHash, connectionIn } from '../../../src-main/desktop/shown-connection.ts'
-import { handleSecondInstance, type SecondInstanceContext } from '../../../src-main/desktop/second-instance.ts'
 import { asRoot, commandScript, newIssueUrl } from '../../../src-main/desktop/help-menu.ts'
-import { knownConnections } from '../../../src-main/desktop/known-connections.ts'
 import {
   emptyMenus,
   menuTemplate,
@@ -136,38 +134,6 @@ describe('the command line of the desktop app', () => {
   ])('rejects %j in one line', (args, message) => {
     expect(() => request(...args)).toThrow(UsageFailure)
     expect(() => request(...args)).toThrow(message)
-  })
-})
-
-describe('a second instance', () => {
-  const started = async (open: string) => {
-    const shown: (string | undefined)[] = []
-    const problems: string[] = []
-    const running = { notices: { add: (...[, title, detail]: string[]) => problems.push(`${title}: ${detail}`) } }
-    const view = { id: 'a', bootstrap: ['kafka:9092'] }
-    const bridge = {
-      async *stream() {
-        yield [view]
-      },
-      call: () => expect.fail('the connection is known'),
-    }
-    const connections = knownConnections(bridge as never, () => undefined, new AbortController().signal)
-    const window = { show: (hash?: string) => shown.push(hash) }
-    const context = { running, window, connections, args: [] } as unknown as SecondInstanceContext
-    await handleSecondInstance({ open, connection: null, options: [] }, context)
-    expect(problems).toEqual([])
-    return shown.at(-1)
-  }
-
-  it('for the folder that is shown brings it to the front', async () => {
-    expect(await started('/var/lib/kafka')).toBe('#/opened/overview')
-  })
-  it('by a link shows the topic', async () => {
-    expect(await started('kafka://kafka:9092/orders%2Feu')).toBe('#/a/topic/orders%2Feu/messages')
-    expect(await started('kafka://kafka')).toBe('#/a/overview')
-  })
-  it('by a page link leaves the choice of the connection to the window', async () => {
-    expect(await started('kafka://b:1/?cluster=A&v=1')).toBe('#link=kafka%3A%2F%2Fb%3A1%2F%3Fcluster%3DA%26v%3D1')
   })
 })
 
