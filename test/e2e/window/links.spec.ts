@@ -30,8 +30,12 @@ const deliveries = {
     for (const name of ['XDG_DATA_HOME', 'LOCALAPPDATA']) delete process.env[name]
     process.argv.splice(1, Infinity, '--open-url', '--', link)
     await load()`,
-  'macOS, before the app is ready': 'await load(); openUrl()',
-  'macOS, after the app is ready': "await load(); app.once('browser-window-created', () => setImmediate(openUrl))",
+  'macOS, before the app is ready': `const ready = app.whenReady()
+    const sent = Promise.withResolvers()
+    app.whenReady = () => sent.promise.then(() => ready)
+    await load()
+    sent.resolve(openUrl())`,
+  'macOS, after the app is ready': "app.once('browser-window-created', () => setImmediate(openUrl)); await load()",
 }
 
 function writeEntry(delivery: string): string {
