@@ -25,6 +25,7 @@ test.afterAll(async () => {
 /** Scripts that pass `link` as each system does. Windows passes no other options, so there the default data directory is moved beside the script. */
 const deliveries = {
   Linux: 'process.argv.push(link); await load()',
+  'Linux, with a copied link': 'process.argv.push(pageLink); await load()',
   Windows: `os.homedir = () => import.meta.dirname
     syncBuiltinESMExports()
     for (const name of ['XDG_DATA_HOME', 'LOCALAPPDATA']) delete process.env[name]
@@ -41,10 +42,12 @@ const deliveries = {
 function writeEntry(delivery: string): string {
   const path = join(scripts, 'entry.mjs')
   const main = pathToFileURL(join(projectFolder, 'out', 'main', 'index.js')).href
+  const { clusterId } = tryReadJson(join(staging.dataFolder, 'cluster.json')) as { clusterId: string }
   const source = `import { syncBuiltinESMExports } from 'node:module'
     import os from 'node:os'
     import { app } from 'electron'
     const link = 'kafka://${staging.bootstrap}/orders'
+    const pageLink = link + '?cluster=${clusterId}&show=messages&v=1'
     const load = () => import(${JSON.stringify(main)})
     const openUrl = () => app.emit('open-url', { preventDefault() {} }, link)
     process.argv.push('--brokers', '1')
