@@ -97,7 +97,7 @@ async function tryInstallers(folder) {
   const run = commands => commands.forEach(line => runIn(folder, line))
   for (const { program, command, install, update, remove } of found) {
     run(install)
-    await tryProgram(command ?? (await writeCommand(program, temporary)), version)
+    await tryProgram({ command: command ?? (await writeCommand(program, temporary)), executable: program }, version)
     run(update)
     if (findTraces(program, command).includes(false)) throw new Error(`a part of ${program} is gone after an update`)
     run(remove)

@@ -5,6 +5,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { tryCommands } from './try-program.mjs'
+import { reportTimes } from './try-times.mjs'
 
 const libraryProgram = `
 import { startCluster } from 'brokerbench'
@@ -28,7 +29,8 @@ try {
   copyFileSync(file, join(project, 'brokerbench.tgz'))
   writeFileSync(join(project, 'package.json'), '{ "private": true }\n')
   run('npm install --save-dev --ignore-scripts --no-audit --no-fund ./brokerbench.tgz')
-  await tryCommands([join(project, 'node_modules', '.bin', process.platform === 'win32' ? 'brokerbench.cmd' : 'brokerbench')])
+  const cli = { words: [join(project, 'node_modules', '.bin', process.platform === 'win32' ? 'brokerbench.cmd' : 'brokerbench')] }
+  await tryCommands(cli)
 
   writeFileSync(join(project, 'library.mjs'), libraryProgram)
   run('node library.mjs')
@@ -40,6 +42,7 @@ try {
   } finally {
     run('npx --no -- brokerbench down')
   }
+  await reportTimes(file, cli)
   process.stdout.write(`${file} works\n`)
 } finally {
   rmSync(project, { recursive: true, force: true, maxRetries: 5 })

@@ -1,41 +1,29 @@
-// `node packaging/try-program.mjs PROGRAM…` starts each program as its user would: its version, a cluster without a window, the manual's
-// examples, a shim, and a window that shows a running cluster. Ends with status 1 at the first that does not work.
-import { spawn, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
+// `node packaging/try-program.mjs PROGRAM…` starts each unpacked app as its user would: its version, a cluster without a window, the manual's
+// examples, a shim, every codec, its window and a link. Ends with status 1 at the first that does not work, and otherwise reports its times.
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { expectEqual, expectOutput, isWindows, run, switches, withCluster, withFolder } from './try-process.mjs'
+import { reportTimes } from './try-times.mjs'
+import { tryLink, tryWindow } from './try-window.mjs'
 
-const withinMs = 120_000
-const isWindows = process.platform === 'win32'
-/** Their runners and containers have no sandbox for Chromium. */
-const switches = process.platform === 'linux' ? ['--no-sandbox'] : []
+/**
+ * The one known difference in output. On Windows, Electron prints an empty line before any of our code runs (`BasicStartupComplete` in its
+ * electron_main_delegate.cc). Only running as Node avoids that, which the fuse `runAsNode` forbids.
+ */
+const electronPreamble = isWindows ? '\r\n' : ''
 
-/** `program` is the installed command. A bare executable needs `prefix`: what that command puts before the name of a CLI command. */
-export async function tryProgram(program, version, prefix = []) {
-  expect(run([program, ...switches, '--version']).trim(), version)
-  await tryCommands([program, ...prefix])
-  await showsCluster(program)
-}
-
-/** Returns the command's output. */
-function run(command, { input = '', status = 0 } = {}) {
-  const result = launch(spawnSync, command, { encoding: 'utf8', input, timeout: withinMs })
-  if (result.status === status) return result.stdout
-  const output = `${result.stdout}${result.stderr}${result.error?.message ?? ''}`
-  throw new Error(`${command.join(' ')} ended with status ${result.status}: ${output}`)
-}
-
-/** Only cmd can run a batch file. */
-function launch(spawner, [program, ...args], options) {
-  const all = { ...options, env: environment() }
-  if (!/\.(cmd|bat)$/.test(program)) return spawner(program, args, all)
-  return spawner([program, ...args].map(word => `"${word}"`).join(' '), { ...all, shell: true })
-}
-
-function expect(found, wanted) {
-  if (found !== wanted) throw new Error(`expected ${JSON.stringify(wanted)}, found ${JSON.stringify(found)}`)
+/**
+ * `command` is the installed command, and `executable` is what the system starts for a link. If `command` is the bare executable, it needs
+ * `prefix`: what the installed one puts before the name of a CLI command.
+ */
+export async function tryProgram({ command, executable, prefix = [] }, version) {
+  const cli = { words: [command, ...prefix], preamble: electronPreamble }
+  expectOutput({ ...cli, words: [command, ...switches] }, ['--version'], `${version}\n`)
+  await tryCommands(cli)
+  await tryWindow(command)
+  await tryLink(executable, cli)
+  await reportTimes(executable, cli)
 }
 
 /** Returns the first examples in the reference of the commands, for a cluster on this port of localhost. */
@@ -53,84 +41,62 @@ export function readExamples(port) {
   })
 }
 
-export async function tryCommands(command) {
-  const child = start([...command, 'serve', '--no-ui', '--ephemeral', '--ready-json'])
-  const shims = mkdtempSync(join(tmpdir(), 'brokerbench-try-'))
-  try {
-    const [, port] = await lineWith(child.stdout, /"bootstrap":"127\.0\.0\.1:(\d+)/, child)
-    const examples = readExamples(port)
-    const output = examples.flatMap(({ args, input }) => run([...command, ...args], { input }).split(/\r?\n/))
-    const record = examples.find(({ input }) => input !== undefined).input.replace(':', '\t')
-    if (!output.includes(record)) throw new Error(`the examples did not print ${record}, but ${output.join('\n')}`)
-    const server = ['--bootstrap-server', `localhost:${port}`]
+/** What each of those examples prints. */
+const exampleOutputs = {
+  topics: 'Created topic invoices.\n',
+  'console-producer': '',
+  'console-consumer': 'A-1009\t{"total":129.9}\n',
+  'consumer-groups': '',
+}
+
+export async function tryCommands(cli) {
+  await withCluster(cli, ['--ephemeral'], async cluster => {
+    for (const { args, input } of readExamples(cluster.port))
+      expectOutput(cli, args, exampleOutputs[args[0]], { input: input && `${input}\n` })
     // Chromium has a switch of that name.
-    run([...command, 'consumer-groups', ...server, '--list', '--type=classic'])
-    run([...command, 'install-shims', shims])
-    const topics = [join(shims, isWindows ? 'kafka-topics.bat' : 'kafka-topics.sh'), ...server]
-    // cmd gives these characters a meaning. The pattern no longer matches if it loses the percent sign.
-    expect(run([...topics, '--list', '--topic', '^(invoices%{0}|a&b c)$']).trim(), 'invoices')
-    run([...topics, '--describe', '--topic', 'missing'], { status: 1 })
-  } finally {
-    await stop(child)
-    rmSync(shims, { recursive: true })
-  }
-}
-
-/** The page has the connection in its title when it has reached the cluster's program. */
-async function showsCluster(program) {
-  const data = mkdtempSync(join(tmpdir(), 'brokerbench-try-'))
-  const own = ['--data', join(data, 'data'), `--user-data-dir=${join(data, 'profile')}`, '--port', '0', '--registry-port', '0']
-  const child = start([program, ...switches, '--remote-debugging-port=0', ...own])
-  try {
-    const [, port] = await lineWith(child.stderr, /DevTools listening on ws:\/\/127\.0\.0\.1:(\d+)/, child)
-    for (const endMs = Date.now() + withinMs; ; ) {
-      const pages = await (await fetch(`http://127.0.0.1:${port}/json/list`)).json()
-      if (pages.some(({ title }) => title.endsWith('Local – Brokerbench'))) return
-      if (Date.now() > endMs) throw new Error(`${program} shows ${JSON.stringify(pages.map(({ title }) => title))}`)
-      await new Promise(next => setTimeout(next, 200))
-    }
-  } finally {
-    await stop(child)
-    rmSync(data, { recursive: true, force: true, maxRetries: 5 })
-  }
-}
-
-function start(command) {
-  return launch(spawn, command, { stdio: 'pipe', detached: !isWindows })
-}
-
-/** An AppImage is mounted by FUSE, which many containers do not have. Unpacked, each command would delete the files of the others. */
-function environment() {
-  return { ...process.env, APPIMAGE_EXTRACT_AND_RUN: '1', NO_CLEANUP: '1' }
-}
-
-function lineWith(stream, pattern, child) {
-  return new Promise((found, failed) => {
-    const timer = setTimeout(() => failed(new Error(`${child.spawnfile} said nothing like ${pattern}`)), withinMs)
-    child.once('exit', status => failed(new Error(`${child.spawnfile} ended with status ${status}`)))
-    createInterface({ input: stream }).on('line', line => {
-      const match = pattern.exec(line)
-      if (match === null) return
-      clearTimeout(timer)
-      found(match)
-    })
+    expectOutput(
+      cli,
+      ['consumer-groups', ...cluster.server, '--list', '--type=classic'],
+      `${'GROUP'.padEnd(26)}${'TYPE'.padEnd(20)}\n`,
+    )
+    await tryShim(cli, cluster)
+    tryCodecs(cli, cluster)
   })
 }
 
-async function stop(child) {
-  if (child.exitCode !== null || child.signalCode !== null) return
-  const ended = new Promise(resolveEnd => child.once('close', resolveEnd))
-  for (const output of [child.stdout, child.stderr]) output.resume()
-  // cmd and an unpacked AppImage start the program as their child, and pass no signal on.
-  if (isWindows) spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'])
-  else process.kill(-child.pid, 'SIGTERM')
-  await ended
+function tryShim(cli, { server }) {
+  return withFolder(async shims => {
+    run(cli, ['install-shims', shims])
+    const topics = { ...cli, words: [join(shims, isWindows ? 'kafka-topics.bat' : 'kafka-topics.sh'), ...server] }
+    // cmd gives these characters a meaning. The pattern no longer matches if it loses the percent sign.
+    expectOutput(topics, ['--list', '--topic', '^(invoices%{0}|a&b c)$'], 'invoices\n')
+    expectOutput(topics, ['--describe', '--topic', 'missing'], '', { status: 1 })
+  })
+}
+
+/** Electron has its own builds of zlib and zstd, and the other codecs are native packages for each system. */
+function tryCodecs(cli, { server, dataDirectory }) {
+  const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
+  const topic = [...server, '--topic', 'codecs']
+  // The spaces and the characters outside ASCII must survive both pipes.
+  const lines = codecs.map(codec => `${` ${codec} ü € 🙂 `.repeat(100)}\n`)
+  run(cli, ['topics', ...topic, '--create', '--partitions', '1', '--replication-factor', '3'])
+  for (const [index, codec] of codecs.entries())
+    expectOutput(cli, ['console-producer', ...topic, '--compression-codec', codec], '', { input: lines[index] })
+  expectOutput(cli, ['console-consumer', ...topic, '--from-beginning', '--max-messages', String(codecs.length)], lines.join(''))
+
+  // A producer that fell back to no compression would pass so far.
+  const partition = join(dataDirectory, 'broker-1', 'codecs-0')
+  const segment = readdirSync(partition).find(name => name.endsWith('.log'))
+  const dump = run(cli, ['dump-log', '--files', join(partition, segment)])
+  expectEqual('the list of stored codecs', dump.match(/(?<=compresscodec: )\w+/g)?.join(), codecs.join())
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
   for (const program of process.argv.slice(2)) {
-    await tryProgram(program, version, [...switches, '--'])
+    const executable = resolve(program)
+    await tryProgram({ command: executable, executable, prefix: [...switches, '--'] }, version)
     process.stdout.write(`${program} works\n`)
   }
 }

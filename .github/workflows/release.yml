@@ -117,7 +117,7 @@ jobs:
           - { os: windows-11-arm, system: Windows }
     runs-on: ${{ matrix.os }}
     container: ${{ matrix.container }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -159,15 +159,17 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The oldest Node that the package supports.
-          - { os: ubuntu-22.04, node: '20.19.0' }
+          # The oldest Node that the package supports, on Debian 10, which has the oldest supported glibc (2.28).
+          - { os: ubuntu-latest, node: '20.19.0', image: 'buildpack-deps:buster' }
           - { os: ubuntu-24.04-arm, node: '24' }
           - { os: macos-latest, node: '24' }
           - { os: macos-15-intel, node: '24' }
           - { os: windows-latest, node: '24' }
           - { os: windows-11-arm, node: '24' }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    # Without an image, the job runs on the runner itself. --init reaps a detached cluster that has stopped.
+    container: { image: '${{ matrix.image }}', options: --init }
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -247,23 +249,25 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The oldest versions that the wheel supports.
-          - { os: ubuntu-22.04, python: '3.10', pytest: 'pytest==7.0.1' }
+          # The oldest Python, pytest and glibc (2.28) that the wheel supports.
+          - { os: ubuntu-latest, pytest: 'pytest==7.0.1', image: 'python:3.10-buster' }
           - { os: ubuntu-24.04-arm }
           - { os: macos-latest }
           - { os: macos-15-intel }
           - { os: windows-latest }
           - { os: windows-11-arm }
     runs-on: ${{ matrix.os }}
+    container: { image: '${{ matrix.image }}', options: --init }
     timeout-minutes: 20
     defaults:
       run:
         shell: bash
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - if: ${{ !matrix.image }}
+        uses: actions/setup-python@v5
         with:
-          python-version: ${{ matrix.python || '3.x' }}
+          python-version: '3.x'
       - uses: actions/download-artifact@v4
         with:
           name: packages

@@ -95,7 +95,7 @@ test('opens a bundle in a temporary cluster', async () => {
 test("runs the manual's examples through the command of the Linux packages, as the release check does", async () => {
   const command = join(dirname(program), 'resources', 'linux-command.sh')
   chmodSync(command, 0o755)
-  await tryCommands([command])
+  await tryCommands({ words: [command] })
 })
 
 test('ends after a mistake instead of waiting for a click, and says when there is no display', () => {
