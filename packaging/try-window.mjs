@@ -25,7 +25,16 @@ import {
 export function tryWindow(command) {
   return withFolder(async folder => {
     const port = await findFreePort()
-    const child = start([command, ...listSwitches(folder, port), ...listClusterOptions(folder)])
+    const child = start([
+      command,
+      ...listSwitches(folder, port),
+      '--data',
+      join(folder, 'data'),
+      '--port',
+      '0',
+      '--registry-port',
+      '0',
+    ])
     try {
       await waitForPage(child, port, ({ title }) => title.endsWith('Local – Brokerbench'))
       expectEqual('whether a plain start has created brokers', hasBrokerFolder(folder), true)
@@ -63,7 +72,7 @@ export function tryLink(executable, cli) {
 /** Delivers the link as the system does: as registered by installer.nsh, as an Apple event, or as the desktop entry's argument. */
 function buildLinkCommand(executable, link, folder, port) {
   if (isWindows) return [executable, '--open-url', ...listSwitches(folder, port), '--', link]
-  const options = [...listSwitches(folder, port), ...listClusterOptions(folder)]
+  const options = [...listSwitches(folder, port), '--data', join(folder, 'data')]
   if (process.platform !== 'darwin') return [executable, ...options, link]
   return ['open', '-n', '-W', '-a', resolve(executable, '../../..'), link, '--args', ...options]
 }
@@ -81,7 +90,6 @@ const listSwitches = (folder, port) => [
   `--remote-debugging-port=${port}`,
   `--user-data-dir=${join(folder, 'profile')}`,
 ]
-const listClusterOptions = folder => ['--data', join(folder, 'data'), '--port', '0', '--registry-port', '0']
 const hasBrokerFolder = folder => readdirSync(folder, { recursive: true }).some(path => basename(path) === 'broker-1')
 
 async function findFreePort() {
@@ -103,7 +111,9 @@ async function waitForPage(child, port, isExpected) {
     page = await readPage(port).catch(() => page)
     if (page !== undefined && isExpected(page)) return
   }
-  const state = hasEnded(child) ? `ended with status ${child.exitCode}` : `shows ${JSON.stringify(page ?? 'no page')}`
+  const state = hasEnded(child)
+    ? `ended with ${child.signalCode ?? child.exitCode}`
+    : `shows ${JSON.stringify(page ?? 'no page')}`
   throw new Error(`${child.spawnargs.join(' ')} ${state}\n${errors}`)
 }
 
