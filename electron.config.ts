@@ -114,9 +114,9 @@ const bundles: readonly Bundle[] = [
   },
   {
     name: 'desktop',
-    source: 'src-main/desktop/desktop-app.ts',
+    source: 'src-main/programs/desktop-code.ts',
     groups: {
-      start: /desktop-app\.ts$/,
+      start: /desktop-(code|app)\.ts$/,
       app: /(open-desktop|run-window|local-registry|calls.dispatcher|contract.contract|api.workbench|(app|local)-handlers)\.ts$/,
       overview: /handlers.(cluster|group|finding|monitoring|learning)-handlers\.ts$/,
     },

@@ -2,6 +2,7 @@
 // replaced with a new one.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import type { ClusterId, Mismatch, PinSnapshot } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import type { Environment } from '../../base/process/child-processes.ts'
 import type { ToMain, ToWindow } from '../../contract/messages.ts'
 import type { CustomDecoderFile } from '../../contract/views/app.ts'
 import type { ClientSecurity } from '../../connections/authentication/credentials.ts'
@@ -57,6 +58,8 @@ export type ToWorker =
    * whether there is a scan cache, which keeps fetched records in the main process.
    */
   | { readonly kind: 'guard'; readonly guard: DecodeGuard; readonly hasCache: boolean }
+  /** The login shell's variables, for token commands. Null announces them, so that programs wait for the next such message. */
+  | { readonly kind: 'shell-variables'; readonly variables: Environment | null }
   /** How many threads the running scan may have. */
   | { readonly kind: 'threads'; readonly count: number }
   /** A response from the scan cache. */

@@ -5,6 +5,9 @@ import { createDispatcher } from '../../base/calls/dispatcher.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { servePort } from '../../base/calls/serve-port.ts'
 import { toFailure, badInput } from '../../base/failures.ts'
+import type { Environment } from '../../base/process/child-processes.ts'
+import { setShellVariables } from '../../base/process/user-environment.ts'
+import { deferred } from '../../base/scheduling/async.ts'
 // The dispatcher would load the contract during the first call, but a worker is usually started ahead of that.
 import '../../contract/contract.ts'
 import type { Failure } from '../../contract/failure.ts'
@@ -88,12 +91,16 @@ export function serveWorker(parent: ParentPort, mainFolder?: string): void {
     servePort(port, { dispatcher, appVersion: '', toFailure: toFailureWithStack, report: () => undefined })
     return port
   }
+  const shellVariables = deferred<Environment>()
+  const receiveShellVariables = (variables: Environment | null) =>
+    variables === null ? setShellVariables(shellVariables.promise) : shellVariables.resolve(variables)
   parent.onMessage(raw => {
     const message = raw as ToWorker
     if (message.kind === 'port') getPort(message.port).receive(message.message)
     else if (message.kind === 'closed') ports.get(message.port)?.close()
     else if (message.kind === 'ping') send({ kind: 'pong' })
     else if (message.kind === 'threads') setThreadCount?.(message.count)
+    else if (message.kind === 'shell-variables') receiveShellVariables(message.variables)
     else if (message.kind === 'guard') jobSettings = message
     else if (message.kind === 'source') sources.set(message.connection, message.source)
     else if (message.kind === 'remembered') setOrDelete(survivingValues, message.name, message.value)

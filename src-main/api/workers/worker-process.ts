@@ -1,7 +1,9 @@
 // Starts and kills the worker processes that decode records, and keeps one spare worker ready so that the next job starts at once.
 import { spawn } from 'node:child_process'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
+import { getShellVariables } from '../../base/process/user-environment.ts'
 import { inBackground } from '../../base/scheduling/time.ts'
+import type { ToWorker } from './messages.ts'
 
 /**
  * A worker in its own process. It is not a thread, because when a thread exceeds its memory limit, V8 usually ends the whole
@@ -76,6 +78,14 @@ export function whenGone(exitReason: Promise<string>, listener: (why: string) =>
   }
 }
 
+/** A worker runs token commands too. It starts without waiting for the login shell, and never reads that itself. */
+function sendShellVariables(worker: WorkerProcess): void {
+  const pending = getShellVariables()
+  if (pending === undefined) return
+  worker.post({ kind: 'shell-variables', variables: null } satisfies ToWorker)
+  void pending.then(variables => worker.post({ kind: 'shell-variables', variables } satisfies ToWorker))
+}
+
 /** An idle worker needs about 30 MB, and a new one is ready within half a second. */
 export const workerIdleMs = 60_000
 
@@ -95,6 +105,11 @@ export interface WorkerStore {
 export function createWorkerStore(entryPath: string, start: StartWorker, timers: Timers): WorkerStore {
   let spareWorker: { readonly worker: WorkerProcess; readonly stopWatching: () => void } | undefined
   let isClosed = false
+  const startWorker = () => {
+    const worker = start(entryPath)
+    sendShellVariables(worker)
+    return worker
+  }
   const takeSpareWorker = () => {
     const spare = spareWorker
     spareWorker = undefined
@@ -115,7 +130,7 @@ export function createWorkerStore(entryPath: string, start: StartWorker, timers:
   return {
     timers,
     take() {
-      const worker = takeSpareWorker() ?? start(entryPath)
+      const worker = takeSpareWorker() ?? startWorker()
       worker.hold(true)
       return worker
     },
@@ -125,7 +140,7 @@ export function createWorkerStore(entryPath: string, start: StartWorker, timers:
     },
     prepare() {
       // Taking an existing spare worker and keeping it again restarts its idle timeout.
-      if (!isClosed) keepAsSpare(takeSpareWorker() ?? start(entryPath))
+      if (!isClosed) keepAsSpare(takeSpareWorker() ?? startWorker())
     },
     close() {
       isClosed = true

@@ -6,12 +6,6 @@ export type Environment = Readonly<Record<string, string | undefined>>
 /** Pass this as `spawn`'s option `detached`. The child then gets its own process group, and can be killed along with its subprocesses. */
 export const hasProcessGroups = process.platform !== 'win32'
 
-/** On macOS, apps started from the desktop don't have the package managers' folders in their PATH. */
-export const withUserPath = (environment: Environment): Environment =>
-  process.platform === 'darwin'
-    ? { ...environment, PATH: `${environment['PATH'] ?? ''}:/opt/homebrew/bin:/usr/local/bin` }
-    : environment
-
 export function killProcessGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return
   if (!hasProcessGroups)

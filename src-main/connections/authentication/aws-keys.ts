@@ -1,6 +1,8 @@
 // Finds the AWS region and keys for IAM authentication to Amazon MSK. The user chooses where the keys come from: the connection settings,
 // environment variables, a profile in `~/.aws`, or the default chain, which tries several sources in turn.
+import { exec } from 'node:child_process'
 import type { FromIniInit } from '@aws-sdk/credential-provider-ini'
+import { loadUserEnvironment } from '../../base/process/user-environment.ts'
 import type { AwsCredentials } from './credentials.ts'
 
 export interface AwsKeys {
@@ -117,6 +119,9 @@ function fromEnvironment(environment: Environment): AwsKeys {
 /** Supports static keys, SSO, roles and credential processes, as the AWS CLI does with `~/.aws`. */
 async function fromProfile(profile: string, region: string | null, environment: Environment): Promise<AwsKeys> {
   const { fromIni } = await import('@aws-sdk/credential-provider-ini')
+  const { externalDataInterceptor } = await import('@smithy/core/config')
+  // The SDK has no option for the environment of a `credential_process`, but runs it with this replacement for `exec`.
+  externalDataInterceptor.interceptToken('exec', runCredentialProcess)
   try {
     rejectMetadataSource(profile, await readProfiles(environment))
     const clientConfig = buildStsConfig(region, environment)
@@ -126,6 +131,12 @@ async function fromProfile(profile: string, region: string | null, environment: 
   } catch (error) {
     throw new Error(`cannot get keys from the AWS profile ${profile}: ${(error as Error).message}`, { cause: error })
   }
+}
+
+function runCredentialProcess(command: string, done: (error: unknown, result?: { readonly stdout: string }) => void): void {
+  loadUserEnvironment()
+    .then(env => exec(command, { env }, (error, stdout) => done(error, { stdout })))
+    .catch(done)
 }
 
 function locateFiles(environment: Environment): FromIniInit {

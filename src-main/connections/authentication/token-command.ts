@@ -2,13 +2,8 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import {
-  collectOutput,
-  type Environment,
-  hasProcessGroups,
-  withOutput,
-  withUserPath,
-} from '../../base/process/child-processes.ts'
+import { collectOutput, type Environment, hasProcessGroups, withOutput } from '../../base/process/child-processes.ts'
+import { loadUserEnvironment } from '../../base/process/user-environment.ts'
 
 const timeoutMs = 30_000
 
@@ -16,7 +11,7 @@ const spawnOptions = { windowsHide: true, detached: hasProcessGroups }
 
 /** Runs the command that the user entered and reads the token from its output. */
 export async function tokenFromCommand(command: string, limitMs = timeoutMs): Promise<FreshToken> {
-  const env = withUserPath(process.env)
+  const env = await loadUserEnvironment()
   const child = spawn(command, { ...spawnOptions, shell: true, env, stdio: ['ignore', 'pipe', 'pipe'] })
   const { stdout, stderr } = await collectOutput(child, 'the token command', limitMs)
   const found = parseToken(stdout)
@@ -37,7 +32,7 @@ interface VendorCommand {
 
 /** Runs a cloud vendor's CLI and returns its output. */
 export async function runVendorCli({ program, args, environment, advice }: VendorCommand): Promise<string> {
-  const env = { ...withUserPath(process.env), ...environment }
+  const env = { ...(await loadUserEnvironment()), ...environment }
   const options = { ...spawnOptions, env }
   // On Windows, the vendors' CLIs are batch files, which only cmd.exe can run. It would prefer a file in the current directory to the
   // PATH, so it is started in the system directory.

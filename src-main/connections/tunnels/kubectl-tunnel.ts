@@ -3,7 +3,8 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
-import { type Environment, withUserPath } from '../../base/process/child-processes.ts'
+import type { Environment } from '../../base/process/child-processes.ts'
+import { loadUserEnvironment } from '../../base/process/user-environment.ts'
 import type { KubectlSettings } from '../../contract/views/tunnels.ts'
 import { findKubernetesTarget, type KubernetesTarget } from './kubernetes-target.ts'
 import { lastLine, startTimeoutMs, startTunnelProgram } from './tunnel-program.ts'
@@ -20,10 +21,10 @@ const breakdownPauseMs = 2_000
  */
 export function kubectlTunnel(settings: KubectlSettings, bootstrapHosts: readonly string[], environment: Environment): Tunnel {
   const forwards = new Map<string, Tunnel>()
-  const env = withUserPath(environment)
   let pinnedContext = settings.context
   /** Starts one kubectl process, and returns a function that connects through it. Aborting `lifetime` stops the process. */
   const start = async (target: KubernetesTarget, port: number, lifetime: AbortController) => {
+    const env = await loadUserEnvironment(environment)
     const context = pinnedContext ?? (await readCurrentContext(env, lifetime.signal))
     if (lifetime.signal.aborted) throw new TunnelError('the tunnel was closed')
     const openSocket = await startForward(kubectlArguments(context, target, port), target, env, lifetime)

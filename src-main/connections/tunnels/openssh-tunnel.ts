@@ -11,7 +11,8 @@ import { Duplex } from 'node:stream'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { findLocalNetworkHint } from '../../../broker-core/kafka/env/node/network/local-network.ts'
 import { appendHint, type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
-import { type Environment, type Guard, hasProcessGroups, startGuard, withUserPath } from '../../base/process/child-processes.ts'
+import { type Environment, type Guard, hasProcessGroups, startGuard } from '../../base/process/child-processes.ts'
+import { loadUserEnvironment } from '../../base/process/user-environment.ts'
 import type { OpenSshSettings } from '../../contract/views/tunnels.ts'
 import {
   escapeTokens,
@@ -48,9 +49,11 @@ const readyOptions = toOptions('LogLevel=INFO', 'PermitLocalCommand=yes', 'Local
  * no port that other users could connect to.
  */
 export function openSshTunnel({ destination }: OpenSshSettings, environment: Environment): Tunnel {
-  const env = withUserPath(environment)
   // `restartingTunnel` starts a session for the first connection, and another for the first connection after that session has ended.
-  return restartingTunnel(lifetime => startSession({ destination, env, signal: lifetime.signal }, lifetime))
+  return restartingTunnel(async lifetime => {
+    const env = await loadUserEnvironment(environment)
+    return await startSession({ destination, env, signal: lifetime.signal }, lifetime)
+  })
 }
 
 interface TunnelContext extends SshContext {

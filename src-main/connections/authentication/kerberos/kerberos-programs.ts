@@ -2,7 +2,7 @@
 // environment of the whole process, and cannot read a keytab on every system. A program can get its own environment, so it puts the
 // tickets into the ticket cache, and the library only has to find them there.
 import { execFile } from 'node:child_process'
-import { withUserPath } from '../../../base/process/child-processes.ts'
+import { loadUserEnvironment } from '../../../base/process/user-environment.ts'
 import { KerberosError } from './kerberos-error.ts'
 
 /** Long enough for Kerberos to try a second KDC. */
@@ -22,15 +22,15 @@ class ProgramMissing extends Error {
   }
 }
 
-function run(program: string, args: readonly string[], { cache, configFile }: ProgramEnvironment): Promise<string> {
+async function run(program: string, args: readonly string[], { cache, configFile }: ProgramEnvironment): Promise<string> {
   const env = {
-    ...withUserPath(process.env),
+    ...(await loadUserEnvironment()),
     // The messages are matched in English.
     LC_ALL: 'C',
     ...(cache === null ? {} : { KRB5CCNAME: cache }),
     ...(configFile === null ? {} : { KRB5_CONFIG: configFile }),
   }
-  return new Promise((resolve, reject) => {
+  return await new Promise((resolve, reject) => {
     const child = execFile(program, args, { env, timeout: timeoutMs, killSignal: 'SIGKILL' }, (error, stdout, stderr) => {
       if (error === null) resolve(stdout)
       else if (error.code === 'ENOENT') reject(new ProgramMissing(program))
