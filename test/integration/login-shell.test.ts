@@ -2,8 +2,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { remotePin } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import { readLoginShell, shellTimeoutMs } from '../../src-main/base/process/login-shell.ts'
+import { setShellVariables } from '../../src-main/base/process/user-environment.ts'
+import { startProxy } from '../../src-main/chaos/proxy/start-proxy.ts'
+import type { OauthCredentials } from '../../src-main/connections/authentication/token-endpoint.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { isAlive } from '../helpers/clusters/tunnels/servers.ts'
+import { freePorts } from '../helpers/system/free-ports.ts'
 import { skipOnWindows } from '../helpers/system/platform.ts'
 import { scratchFolder } from '../helpers/system/scratch-folder.ts'
 import { ManualTime } from '../helpers/waiting/manual-time.ts'
@@ -96,4 +103,32 @@ test('uses the variables of a shell that hangs when it exits, and kills it', asy
   const pids = await readPids()
   await time.advance(shellTimeoutMs)
   await expect.poll(() => pids.filter(isAlive)).toEqual([])
+})
+
+test("a proxy's thread runs its token command with the shell's variables", async () => {
+  skipOnWindows('Windows has no login shell')
+  const [controllerPort, plainPort, port = 0] = await freePorts(3)
+  const listeners = `PLAINTEXT://127.0.0.1:${plainPort},SASL://127.0.0.1:${port}`
+  const cluster = await startCluster({
+    brokers: 1,
+    properties: {
+      'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
+      listeners: `${listeners},CONTROLLER://127.0.0.1:${controllerPort}`,
+      'advertised.listeners': listeners,
+      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'sasl.enabled.mechanisms': 'OAUTHBEARER',
+      'listener.name.sasl.oauthbearer.sasl.jaas.config':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="broker";',
+    },
+  })
+  onTestFinished(() => cluster.close())
+  setShellVariables(Promise.resolve({ FROM_PROFILE: 'found' }))
+  onTestFinished(() => setShellVariables(undefined))
+  const command = 'echo "profile $FROM_PROFILE" >&2; exit 1'
+  const security = { sasl: { mechanism: 'OAUTHBEARER', command } as OauthCredentials }
+  const starting = startProxy(
+    { bootstrap: [{ host: '127.0.0.1', port }], security, isReadOnly: true, port: 0 },
+    { mainFolder: join(projectFolder, 'out', 'main'), pin: remotePin({ advice: '' }, () => {}, null), notice: () => {} },
+  )
+  await expect(starting).rejects.toThrow('profile found')
 })

@@ -21,6 +21,7 @@ import { refused } from '../../base/failures.ts'
 import { trimHeapRegularly } from '../../base/process/heap-trimmer.ts'
 import { rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
 import { messageOf } from '../../base/process/process-end.ts'
+import { setShellVariables } from '../../base/process/user-environment.ts'
 import { securityOptions } from '../../connections/authentication/credentials.ts'
 import { tunneledNetwork } from '../../connections/tunnels/client-tunnel.ts'
 import type { ProxyHostMethods, ProxyTarget, ProxyThreadMethods } from './start-proxy.ts'
@@ -28,6 +29,8 @@ import type { ProxyHostMethods, ProxyTarget, ProxyThreadMethods } from './start-
 if (parentPort === null) throw new Error('this file runs as a worker thread of Brokerbench')
 const parentThread = rpcClient<ProxyHostMethods>(parentPort)
 trimHeapRegularly()
+// Token commands run in this thread.
+setShellVariables(parentThread.call('getShellVariables'))
 
 // `start` sets all four. Until then, they only have placeholder values.
 let proxy: KafkaProxy | undefined

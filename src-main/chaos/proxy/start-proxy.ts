@@ -27,6 +27,8 @@ import { BrokersTraffic, type HostTraffic } from '../../local-cluster/host-traff
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import type { TrafficQuery } from '../../../broker-core/traffic/traffic.ts'
 import { type RpcClient, rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
+import type { Environment } from '../../base/process/child-processes.ts'
+import { getShellVariables } from '../../base/process/user-environment.ts'
 import type { ClientSecurity } from '../../connections/authentication/credentials.ts'
 import type { ClientTunnel } from '../../connections/tunnels/client-tunnel.ts'
 
@@ -91,6 +93,7 @@ export interface ProxyHostMethods {
   listening(addresses: readonly ProxyAddress[]): void
   learnClusterId(clusterId: ClusterId): void
   addMismatch(mismatch: Mismatch): void
+  getShellVariables(): Promise<Environment>
 }
 
 /** Starts a proxy in its own thread. On failure it cleans up, and rejects with a message for the user. */
@@ -126,6 +129,7 @@ class ProxyThread implements RunningProxy {
       listening: addresses => this.#onListening(addresses),
       addMismatch: mismatch => host.pin.mismatches?.add(mismatch),
       learnClusterId: clusterId => this.#onClusterId(clusterId),
+      getShellVariables: async () => (await getShellVariables()) ?? {},
     })
     this.faults = this.#createFaultList()
     this.ended = exited.finally(() => this.faults.clear())

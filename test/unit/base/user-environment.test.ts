@@ -1,16 +1,24 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { createWorkerStore } from '../../../src-main/api/workers/worker-process.ts'
 import type { Environment } from '../../../src-main/base/process/child-processes.ts'
 import { needsLoginShell } from '../../../src-main/base/process/login-shell.ts'
-import { mergeEnvironments, selectShellVariables, setShellVariables } from '../../../src-main/base/process/user-environment.ts'
+import {
+  loadUserEnvironment,
+  mergeEnvironments,
+  selectShellVariables,
+  setShellVariables,
+} from '../../../src-main/base/process/user-environment.ts'
 import { deferred } from '../../../src-main/base/scheduling/async.ts'
 import { loadAwsKeys } from '../../../src-main/connections/authentication/aws-keys.ts'
 import { runVendorCli, tokenFromCommand } from '../../../src-main/connections/authentication/token-command.ts'
 import { kubectlTunnel } from '../../../src-main/connections/tunnels/kubectl-tunnel.ts'
 import { openSshTunnel } from '../../../src-main/connections/tunnels/openssh-tunnel.ts'
+import { startInThreadWorker } from '../../helpers/app/in-thread-worker.ts'
 import { skipOnWindows } from '../../helpers/system/platform.ts'
 import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
+import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 test.for([
   ['darwin', undefined, true],
@@ -92,4 +100,19 @@ test.for([
   onTestFinished(() => tunnel.close())
   const open = () => tunnel.open({ host: 'kafka', port: 9092 })
   await expect(useShellProgram(program, 'echo "profile $FROM_PROFILE" >&2; exit 1', open)).rejects.toThrow('profile found')
+})
+
+test("a worker starts before the shell has responded, and its programs wait for the shell's variables", async () => {
+  skipOnWindows('Windows has no login shell')
+  const time = new ManualTime()
+  const variables = deferred<Environment>()
+  setShellVariables(variables.promise)
+  onTestFinished(() => setShellVariables(undefined))
+  createWorkerStore('worker.js', startInThreadWorker, time).take()
+  // The worker shares this thread, so from here on the state is the worker's.
+  setShellVariables(undefined)
+  await time.settle()
+  const environment = loadUserEnvironment({})
+  variables.resolve({ FROM_PROFILE: 'found' })
+  expect(await environment).toHaveProperty('FROM_PROFILE', 'found')
 })
