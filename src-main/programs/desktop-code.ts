@@ -1,4 +1,5 @@
 // The root of the desktop app's bundle. The bundle has its own copy of each module, so the entry point cannot set their state.
+import { isatty } from 'node:tty'
 import { app } from 'electron'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
 import type { Environment } from '../base/process/child-processes.ts'
@@ -10,7 +11,8 @@ export { startDesktop } from '../desktop/desktop-app.ts'
 
 /** Returns at once. Only the programs that need the shell's variables wait for them. */
 export function startReadingLoginShell(): void {
-  if (needsLoginShell(process.platform, process.env)) setShellVariables(readShellVariables())
+  const hasTty = [0, 1, 2].some(descriptor => isatty(descriptor))
+  if (needsLoginShell(process.platform, process.env, { hasTty })) setShellVariables(readShellVariables())
 }
 
 async function readShellVariables(): Promise<Environment> {

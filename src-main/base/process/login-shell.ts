@@ -5,13 +5,14 @@ import { userInfo } from 'node:os'
 import { basename } from 'node:path'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { type Environment, killProcessGroup, startGuard } from './child-processes.ts'
+import { namesTerminal } from './user-environment.ts'
 
 export const shellTimeoutMs = 10_000
 const outputCharsMax = 4 * 1024 * 1024
 
-/** A desktop session may pass on the TERM of the console that started it. On Windows, all programs get the user's variables. */
-export const needsLoginShell = (platform: NodeJS.Platform, { TERM = '' }: Environment): boolean =>
-  platform !== 'win32' && ['', 'dumb', 'linux', 'unknown'].includes(TERM)
+/** TERM alone proves no terminal, because a launcher may pass on its own. On Windows, all programs get the user's variables. */
+export const needsLoginShell = (platform: NodeJS.Platform, environment: Environment, { hasTty }: { hasTty: boolean }): boolean =>
+  platform !== 'win32' && !(hasTty && namesTerminal(environment))
 
 /** Rejects if the shell does not report its variables in time. The error never contains output, which may be secret. */
 export function readLoginShell(environment: Environment, timers: Timers): Promise<Environment> {

@@ -29,13 +29,17 @@ export function selectShellVariables(shell: Environment): Environment {
 
 const homebrewFolders = ['/opt/homebrew/bin', '/usr/local/bin']
 
-/** The shell's PATH comes first, as in a terminal. Its other variables apply only where `own` has none. */
+/** `linux` is the console from which a whole desktop session was started. */
+export const namesTerminal = ({ TERM = '' }: Environment): boolean => !['', 'dumb', 'linux', 'unknown'].includes(TERM)
+
+/** The shell's PATH precedes a launcher's, but not one that a terminal's script may have chosen. Other variables only fill gaps. */
 export function mergeEnvironments(own: Environment, shell: Environment, platform: NodeJS.Platform): Environment {
   if (platform === 'win32') return own
+  // A relative entry would depend on the folder in which the app happens to run.
+  const shellFolders = splitList(shell['PATH']).filter(folder => folder.startsWith('/'))
+  const ownFolders = splitList(own['PATH'])
   const folders = [
-    // A relative entry would depend on the folder in which the app happens to run.
-    ...splitList(shell['PATH']).filter(folder => folder.startsWith('/')),
-    ...splitList(own['PATH']),
+    ...(namesTerminal(own) ? [...ownFolders, ...shellFolders] : [...shellFolders, ...ownFolders]),
     ...(platform === 'darwin' ? homebrewFolders : []),
   ]
   return { ...shell, ...own, ...(folders.length > 0 && { PATH: joinUnique(folders) }) }

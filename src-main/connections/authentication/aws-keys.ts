@@ -1,6 +1,7 @@
 // Finds the AWS region and keys for IAM authentication to Amazon MSK. The user chooses where the keys come from: the connection settings,
 // environment variables, a profile in `~/.aws`, or the default chain, which tries several sources in turn.
 import { exec } from 'node:child_process'
+import { callbackify, promisify } from 'node:util'
 import type { FromIniInit } from '@aws-sdk/credential-provider-ini'
 import { loadUserEnvironment } from '../../base/process/user-environment.ts'
 import type { AwsCredentials } from './credentials.ts'
@@ -121,7 +122,7 @@ async function fromProfile(profile: string, region: string | null, environment: 
   const { fromIni } = await import('@aws-sdk/credential-provider-ini')
   const { externalDataInterceptor } = await import('@smithy/core/config')
   // The SDK has no option for the environment of a `credential_process`, but runs it with this replacement for `exec`.
-  externalDataInterceptor.interceptToken('exec', runCredentialProcess)
+  externalDataInterceptor.interceptToken('exec', callbackify(runCredentialProcess))
   try {
     rejectMetadataSource(profile, await readProfiles(environment))
     const clientConfig = buildStsConfig(region, environment)
@@ -133,10 +134,8 @@ async function fromProfile(profile: string, region: string | null, environment: 
   }
 }
 
-function runCredentialProcess(command: string, done: (error: unknown, result?: { readonly stdout: string }) => void): void {
-  loadUserEnvironment()
-    .then(env => exec(command, { env }, (error, stdout) => done(error, { stdout })))
-    .catch(done)
+async function runCredentialProcess(command: string): Promise<{ readonly stdout: string }> {
+  return await promisify(exec)(command, { env: await loadUserEnvironment() })
 }
 
 function locateFiles(environment: Environment): FromIniInit {

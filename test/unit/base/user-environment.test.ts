@@ -21,13 +21,17 @@ import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import { ManualTime } from '../../helpers/waiting/manual-time.ts'
 
 test.for([
-  ['darwin', undefined, true],
-  ['linux', 'linux', true],
-  ['linux', 'dumb', true],
-  ['darwin', 'xterm-256color', false],
-  ['win32', undefined, false],
-] as const)('on %s with TERM=%s, reading the login shell is %s', ([platform, TERM, expected]) => {
-  expect(needsLoginShell(platform, { TERM })).toBe(expected)
+  ['darwin', undefined, false, true],
+  ['linux', 'linux', true, true],
+  ['linux', 'xterm', false, true],
+  ['darwin', 'xterm-256color', true, false],
+  ['win32', undefined, false, false],
+] as const)('on %s with TERM=%s and a TTY (%s), reading the login shell is %s', ([platform, TERM, hasTty, expected]) => {
+  expect(needsLoginShell(platform, { TERM }, { hasTty })).toBe(expected)
+})
+
+test("a PATH from a terminal's script keeps precedence", () => {
+  expect(mergeEnvironments({ TERM: 'xterm', PATH: '/venv:/bin' }, { PATH: '/sdk:/bin' }, 'linux')['PATH']).toBe('/venv:/bin:/sdk')
 })
 
 test('leaves out the variables that choose an identity or configure the app', () => {
@@ -86,7 +90,7 @@ test("an AWS profile's credential process gets the shell's variables", async () 
   const config = join(scratchFolder(), 'config')
   writeFileSync(config, '[profile work]\ncredential_process = sdk-keys\n')
   const script = `printf '{"Version":1,"AccessKeyId":"%s","SecretAccessKey":"s"}' $FROM_PROFILE`
-  const keys = { accessKeyId: null, secretAccessKey: null, sessionToken: null }
+  const keys = { mechanism: 'AWS_MSK_IAM', accessKeyId: null, secretAccessKey: null, sessionToken: null } as const
   const files = { AWS_CONFIG_FILE: config, AWS_SHARED_CREDENTIALS_FILE: `${config}-missing` }
   const load = () => loadAwsKeys({ ...keys, credentials: 'profile', profile: 'work', region: null }, files)
   expect(await useShellProgram('sdk-keys', script, load)).toMatchObject({ accessKeyId: 'found' })
