@@ -114,7 +114,7 @@ const bundles: readonly Bundle[] = [
   },
   {
     name: 'desktop',
-    source: 'src-main/programs/desktop-code.ts',
+    source: 'src-main/desktop/desktop-code.ts',
     groups: {
       start: /desktop-(code|app)\.ts$/,
       app: /(open-desktop|run-window|local-registry|calls.dispatcher|contract.contract|api.workbench|(app|local)-handlers)\.ts$/,

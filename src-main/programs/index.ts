@@ -11,10 +11,10 @@ import { Menu, app } from 'electron'
 import { runBundle } from '../base/process/compiled-code.ts'
 import { raiseHeapFloor } from '../base/process/heap-floor.ts'
 import { limitHeapGrowthWhenLarge } from '../base/process/heap-trimmer.ts'
+import type * as Desktop from '../desktop/desktop-code.ts'
 import { findHiddenSwitches, isStartedByLink, parseLaunchRequest, type LaunchRequest } from '../desktop/launch-request.ts'
 import { printError, messageOf } from '../base/process/process-end.ts'
 import { isBundle } from '../transfer/slices/bundle/is-bundle.ts'
-import type * as Desktop from './desktop-code.ts'
 
 const mainFolder = import.meta.dirname
 const workerEntry = join(mainFolder, 'worker.js')

@@ -46,11 +46,11 @@ test('leaves out the variables that choose an identity or configure the app', ()
 test("the default kubeconfig keeps precedence over the shell's files", () => {
   skipOnWindows('Windows has no login shell')
   const HOME = scratchFolder()
-  const select = () => selectShellVariables({ HOME, KUBECONFIG: '/work/a:/work/b' })['KUBECONFIG']
-  expect(select()).toBe('/work/a:/work/b')
+  const select = () => selectShellVariables({ HOME, KUBECONFIG: '/kube/a:/kube/b' })['KUBECONFIG']
+  expect(select()).toBe('/kube/a:/kube/b')
   mkdirSync(join(HOME, '.kube'))
   writeFileSync(join(HOME, '.kube', 'config'), '')
-  expect(select()).toBe(`${HOME}/.kube/config:/work/a:/work/b`)
+  expect(select()).toBe(`${HOME}/.kube/config:/kube/a:/kube/b`)
 })
 
 test("the shell's PATH comes first, and its other variables replace none", () => {

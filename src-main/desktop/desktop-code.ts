@@ -7,7 +7,7 @@ import { needsLoginShell, readLoginShell } from '../base/process/login-shell.ts'
 import { messageOf, printError } from '../base/process/process-end.ts'
 import { selectShellVariables, setShellVariables } from '../base/process/user-environment.ts'
 
-export { startDesktop } from '../desktop/desktop-app.ts'
+export { startDesktop } from './desktop-app.ts'
 
 /** Returns at once. Only the programs that need the shell's variables wait for them. */
 export function startReadingLoginShell(): void {
