@@ -105,6 +105,6 @@ export async function stop(child) {
   for (const output of [child.stdout, child.stderr]) output.resume()
   // cmd and an unpacked AppImage start the program as their child, and pass no signal on.
   if (isWindows) spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'])
-  else process.kill(-child.pid, 'SIGTERM')
+  else process.kill(-Number(child.pid), 'SIGTERM')
   await ended
 }
