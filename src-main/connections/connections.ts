@@ -47,8 +47,11 @@ export interface Connections {
    * READ_ONLY.
    */
   whileWritable(id: string): AbortSignal
-  /** A connection with `isKept: false` is dropped when the app exits, like those from the command line. */
-  add(profile: ConnectionSettings, secrets: SecretsPatch | null, isKept?: boolean): ConnectionView
+  /**
+   * A connection with `isKept: false` is dropped when the app exits, like those from the command line. The first one with `isOpened`
+   * gets the id `openedConnection`, under which the favourites and decoders of `open HOST:PORT` are stored.
+   */
+  add(profile: ConnectionSettings, secrets: SecretsPatch | null, isKept?: boolean, isOpened?: boolean): ConnectionView
   update(id: string, patch: Partial<ConnectionSettings>, secrets?: SecretsPatch | null): ConnectionView
   /**
    * Await this before passing secrets to `add` (with a null id) or `update`, or they are kept only for the session. It waits for the
@@ -112,6 +115,8 @@ export function openConnections(options: ConnectionsOptions): Connections {
     return view
   }
   const writeSignals = new WriteSignals()
+  // An id is never used for a second cluster, even after its connection was removed.
+  let isOpenedIdFree = !list.value.some(({ id }) => id === openedConnection)
   return {
     list,
     get,
@@ -121,10 +126,12 @@ export function openConnections(options: ConnectionsOptions): Connections {
     prepareSecrets: (id, secrets) => prepareSecretChanges(secretStore, id ?? '', secrets ?? {}),
     unlock: async id => await secretStore.unlock?.(listEntryKeys(id)),
     secrets: id => (list.value.some(view => view.id === id) ? readSecrets(secretStore, id) : noSecrets),
-    add({ connect, glue, ...profile }, secrets, isKept = true) {
+    add({ connect, glue, ...profile }, secrets, isKept = true, isOpened = false) {
       if (list.value.length >= connectionsMax)
         throw refused(`there are already ${connectionsMax} connections, which is the limit`)
-      const id = `${isKept ? '' : `${openedConnection}-`}${randomBytes(9).toString('base64url')}`
+      const randomId = `${isKept ? '' : `${openedConnection}-`}${randomBytes(9).toString('base64url')}`
+      const id = isOpened && !isKept && isOpenedIdFree ? openedConnection : randomId
+      isOpenedIdFree &&= id !== openedConnection
       const added = { ...profile, id, bootstrap: [...profile.bootstrap] }
       services.write(id, { connect, glue })
       writeSecrets(secretStore, planSecretChanges(secretStore, id, secrets ?? {}))

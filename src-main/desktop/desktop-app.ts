@@ -214,8 +214,8 @@ async function openWithFallback(
     return await open(logDirectory)
   } catch (error) {
     if (linkedCluster === undefined || !(error instanceof Error && error.name === 'ClusterRefusal')) throw error
-    // A target of this kind opens neither the local cluster nor a connection of its own.
-    const opened = await open({ kind: 'link', bootstrap: linkedCluster, text: linkedCluster.join() })
+    // A target of this kind opens neither the local cluster nor a connection of its own. Without servers, it has no address's workspace.
+    const opened = await open({ kind: 'link', bootstrap: [], text: linkedCluster.join() })
     opened.notices.add('info', 'The local cluster is unavailable until you restart the app', error.message)
     return opened
   }

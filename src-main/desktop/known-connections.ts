@@ -61,9 +61,8 @@ export function knownConnections(
       const chosen = chooseConnection(ids, localAddressUser)
       if (chosen !== undefined) return chosen
       const name = target.bootstrap[0] as string
-      return (
-        await bridge.call('connections.add', { name, bootstrap: [...target.bootstrap], readOnly: true, isKept: false }, signal)
-      ).id
+      const temporary = { name, bootstrap: [...target.bootstrap], readOnly: true, isKept: false, isOpened: true }
+      return (await bridge.call('connections.add', temporary, signal)).id
     },
   }
 }

@@ -9,10 +9,12 @@ import { isObject } from '../shared/json/is-object.ts'
 import { tryParseJson } from '../shared/json/try-parse-json.ts'
 
 const format = 1
-const localInstance = 'local'
+export const localInstance = 'local'
+/** The desktop app, if a link has started it while another process is using the local cluster and its windows. */
+export const linkInstance = 'link'
 /** Of the files of other instances than this one and the local cluster's, only the most recent are kept. */
 const otherFilesMax = 200
-const ownFileName = /^(local|[0-9a-f]{16})-(?:window-(\d+)|desktop|watches)\.json(\.bad|\.[\d-]+\.tmp)?$/
+const ownFileName = /^(local|link|[0-9a-f]{16})-(?:window-(\d+)|desktop|watches|tabs)\.json(\.bad|\.[\d-]+\.tmp)?$/
 
 const windowFile = z.looseObject({ version: z.literal(format), tabs: z.array(z.unknown()) })
 export const emptyWindowText = JSON.stringify({ version: format, tabs: [] })
@@ -29,9 +31,11 @@ export function locateWorkspace(
 ): WorkspaceLocation {
   const folder = join(dataDirectory, 'workspace')
   if (opened === undefined) return { folder, instance: localInstance }
-  const address = 'path' in opened ? resolve(opened.path) : opened.bootstrap.join()
-  return { folder, instance: createHash('sha256').update(address).digest('hex').slice(0, 16) }
+  if ('path' in opened) return { folder, instance: hashAddress(resolve(opened.path)) }
+  return { folder, instance: opened.bootstrap.length === 0 ? linkInstance : hashAddress(opened.bootstrap.join()) }
 }
+
+export const hashAddress = (address: string): string => createHash('sha256').update(address).digest('hex').slice(0, 16)
 
 export const isNewerWorkspaceFile = (content: unknown): boolean =>
   isObject(content) && typeof content.version === 'number' && content.version > format

@@ -5,7 +5,16 @@ import { messageOf } from '../base/process/process-end.ts'
 import { watched } from '../base/scheduling/watch.ts'
 import type { OpenedWindow, WindowChoice } from '../contract/calls/workspace.ts'
 import { savedWindowsMax } from '../contract/limits.ts'
-import { emptyWindowText, listWorkspaceFiles, pruneWorkspace, WindowFile, type WorkspaceLocation } from './workspace-files.ts'
+import { moveTemporaryTabs } from './address-tabs.ts'
+import {
+  emptyWindowText,
+  linkInstance,
+  listWorkspaceFiles,
+  localInstance,
+  pruneWorkspace,
+  WindowFile,
+  type WorkspaceLocation,
+} from './workspace-files.ts'
 
 interface WindowSlot {
   readonly number: number
@@ -34,9 +43,16 @@ export async function openWorkspace(options: WorkspaceOptions) {
   await pruneWorkspace(options)
   for (const { instance, window } of await listWorkspaceFiles(folder)) {
     const slot = slots.find(({ number }) => number === window)
-    if (instance !== options.instance || slot === undefined) continue
-    await slot.file.load(onProblem)
-    slot.savedAt = saveCount += 1
+    const isOwn = instance === options.instance
+    // Only one desktop app runs per data directory, so the other instance has ended.
+    const isLeftByLink = instance === linkInstance && options.instance === localInstance && options.isDesktop
+    if (slot === undefined || !(isOwn || isLeftByLink)) continue
+    const file = isOwn ? slot.file : new WindowFile({ folder, instance }, slot.number)
+    await file.load(onProblem)
+    await moveTemporaryTabs(folder, file).catch((error: unknown) =>
+      onProblem(`the tabs of a temporary connection could not be kept: ${messageOf(error)}`),
+    )
+    if (isOwn) slot.savedAt = saveCount += 1
   }
 
   function release({ id }: Caller): void {

@@ -26,10 +26,10 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
     'connections.watch': (input, { signal }) =>
       input?.includesPractice === true ? connections.list.read(signal) : watchWithoutPractice(connections, signal),
     // `withDecryptedKey` replaces a password-protected private key in the secrets with the plain key.
-    async 'connections.add'({ secrets, isKept: outlastsRestart, ...profile }, { signal }) {
+    async 'connections.add'({ secrets, isKept: outlastsRestart, isOpened, ...profile }, { signal }) {
       const secretsPatch = await withDecryptedKey(secrets)
       await orCancelled(connections.prepareSecrets(null, secretsPatch), signal)
-      return connections.add(profile, secretsPatch ?? null, outlastsRestart)
+      return connections.add(profile, secretsPatch ?? null, outlastsRestart, isOpened)
     },
     async 'connections.update'({ connection, secrets, ...patch }, { signal }) {
       const secretsPatch = await withDecryptedKey(secrets)

@@ -17,7 +17,7 @@ import type { ConnectionHealth } from '../views/cluster.ts'
 import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
 import { type ConnectionPreview, connectionsFileBytesMax } from '../views/shared-connections.ts'
 import type { TopicMarks } from '../views/topics.ts'
-import { call, connection, noInput, onConnection, onTopic, stream } from './common.ts'
+import { call, internalField, connection, noInput, onConnection, onTopic, stream } from './common.ts'
 import { connectSettings } from './connect.ts'
 import { glueSettings, registry, registryPort } from './registry.ts'
 import { route, tunnelSecrets } from './tunnel.ts'
@@ -100,6 +100,8 @@ export const newConnection = z.object({
   backgroundLagHistory: z.boolean().optional(),
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
+  /** The desktop app was asked to open this address, as with `open HOST:PORT`. Only for a connection that is not kept. */
+  isOpened: internalField(z.boolean()),
 })
 
 export const changedConnection = z.object({

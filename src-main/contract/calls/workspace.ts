@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { savedWindowCharsMax, savedWindowsMax } from '../limits.ts'
-import { call } from './common.ts'
+import { call, onConnection } from './common.ts'
 
 const openWindow = z.object({
   /** `recent` continues the closed window that was saved last. In a browser, a number that another page is using means `new`. */
@@ -20,4 +20,8 @@ export const workspaceCalls = {
   'workspace.open': call<OpenedWindow>()(openWindow, { writes: false }),
   /** Replaces the caller's window, and responds when it is on disk. Null empties it. */
   'workspace.save': call<null>()(z.object({ text: z.string().max(savedWindowCharsMax).nullable() }), { writes: false }),
+  /** The tabs that were left on a temporary connection to this connection's address, as the text of a window. */
+  'workspace.addressTabs': call<string | null>()(onConnection, { writes: false, internal: true }),
+  /** Confirms that a window has saved those tabs. */
+  'workspace.clearAddressTabs': call<null>()(onConnection, { writes: false, internal: true }),
 } as const

@@ -25,6 +25,8 @@ interface WindowOrigin {
   readonly savedBy?: string | undefined
   /** The address of the connection `opened`, which the user can edit until the app quits. */
   readonly openedAddress?: string | undefined
+  /** The addresses of the desktop app's temporary connections, by id. At the next start, their tabs move to these addresses' files. */
+  readonly temporaryAddresses?: Readonly<Record<string, string>> | undefined
 }
 
 // Each part is parsed separately, so that damage costs only that part.

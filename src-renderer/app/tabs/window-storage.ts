@@ -10,6 +10,7 @@ import { changeTabs, forgetConnections, useTabs } from '../../navigation/tabs.ts
 import { isSameData } from '../../tab-state/same-data.ts'
 import { useTabStates } from '../../tab-state/tab-state.ts'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
+import { followShownConnections } from './address-tabs.ts'
 import { type Omission, parseLegacyTabs, parseWindow, pickSaved, serializeWindow } from './saved-window.ts'
 import { workspaceTexts as texts } from './texts.ts'
 import { createThrottledSaver } from './throttled-saver.ts'
@@ -25,6 +26,13 @@ const findConnection = (id: string, { connections } = useConnections.getState())
 function findOpenedAddress(state = useConnections.getState()): string | undefined {
   const opened = findConnection(openedId, state)
   return opened?.kind === 'directory' ? opened.name : opened?.bootstrap.join()
+}
+
+/** A tunnel is not restored, and without it the address can lead to another cluster. */
+function listTemporaryAddresses(): Record<string, string> | undefined {
+  const { connections } = useConnections.getState()
+  const temporary = connections.filter(({ id, kind, route }) => id.startsWith(openedId) && kind === 'foreign' && !route)
+  return isDesktop() ? Object.fromEntries(temporary.map(({ id, bootstrap }) => [id, bootstrap.join()])) : undefined
 }
 
 export async function claimWindow({ isNew = false } = {}): Promise<OpenedWindow> {
@@ -59,7 +67,8 @@ export function keepWindowSaved(): () => Promise<void> {
   const saver = createThrottledSaver({
     serialize() {
       const content = { layout: useTabs.getState(), states: useTabStates.getState() }
-      const saved = serializeWindow(content, { savedBy: pageId, openedAddress: findOpenedAddress() })
+      const origin = { savedBy: pageId, openedAddress: findOpenedAddress(), temporaryAddresses: listTemporaryAddresses() }
+      const saved = serializeWindow(content, origin)
       reportOmissions(saved.omissions.filter(({ tab }) => !omissions.some(known => known.tab.id === tab.id)))
       omissions = saved.omissions
       return saved.text
@@ -95,6 +104,10 @@ export function keepWindowSaved(): () => Promise<void> {
     )
   })
   forgetRemovedConnections()
+  if (isDesktop()) {
+    useConnections.subscribe(saver.schedule)
+    followShownConnections(() => saver.flush().then(() => !saver.isFailing()))
+  }
   document.addEventListener('visibilitychange', () => void saver.flush())
   window.addEventListener('pagehide', () => void saver.flush())
   window.addEventListener('beforeunload', event => {

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, test } from '@playwright/test'
@@ -6,6 +6,8 @@ import { isPortUsable } from '../../../src-main/local-cluster/port-choice.ts'
 import { defaultDataDirectory } from '../../../src-main/settings/directories.ts'
 import { tryReadJson, writeJsonFile } from '../../../src-main/settings/json-file.ts'
 import { runningFileOf } from '../../../src-main/settings/running-file.ts'
+import { hashAddress } from '../../../src-main/settings/workspace-files.ts'
+import { openTabs } from '../../helpers/app/browser-workbench.ts'
 import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
 import { type Desktop, startDesktop } from './desktop.ts'
 
@@ -98,6 +100,41 @@ test('after a start by a link, the user can start the local cluster', async () =
     .getByRole('button', { name: /^Start/ })
     .click()
   await expect(runningHeading()).toBeVisible()
+})
+
+test('an address gets back the tabs and drafts that 0.6.0 or this version left there', async () => {
+  test.slow()
+  const dataFolder = newDataFolder()
+  const fixture = join(projectFolder, 'test/fixtures/app-files/0.6.0/workspace/9c7c357cce52c075-window-1.json')
+  const released = readFileSync(fixture, 'utf8').replace('127.0.0.1:39417', staging.bootstrap)
+  const releasedPath = join(dataFolder, 'workspace', `${hashAddress(staging.bootstrap)}-window-1.json`)
+  mkdirSync(join(dataFolder, 'workspace'))
+  writeFileSync(releasedPath, released)
+  const openAddress = () => writeEntry(`process.argv.push('open', '${staging.bootstrap}'); await load()`)
+  const key = () => desktop.page.getByRole('textbox', { name: 'Key' }).first()
+  const addressTabs = () => openTabs(desktop.page).filter({ hasNotText: 'Local' })
+  const tabs = [/Overview/, /Groups/, /orders/, /Produce/]
+
+  desktop = await startDesktop({ dataFolder, entry: openAddress() })
+  await expect(addressTabs()).toHaveText(tabs)
+  // Favourites and decoders are stored under this id.
+  expect(desktop.page.url()).toContain('#/opened/')
+  await openTabs(desktop.page).last().click()
+  await desktop.page.getByRole('button', { name: 'Allow changes…' }).first().click()
+  await desktop.page.getByRole('button', { name: /^Allow changes to/ }).click()
+  await expect(key()).toHaveValue('left in 0.6.0')
+  await key().fill('edited since')
+
+  desktop = await desktop.restart('SIGTERM', writeEntry('await load()'))
+  await expect(openTabs(desktop.page)).toHaveText([/^Overview(Local)?$/])
+
+  desktop = await desktop.restart('SIGTERM', openAddress())
+  await expect(addressTabs()).toHaveText(tabs)
+  await openTabs(desktop.page).last().click()
+  await desktop.page.getByRole('button', { name: 'Allow changes…' }).first().click()
+  await desktop.page.getByRole('button', { name: /^Allow changes to/ }).click()
+  await expect(key()).toHaveValue('edited since')
+  expect(readFileSync(releasedPath, 'utf8')).toBe(released)
 })
 
 test('a link also starts the app while `serve` is using the data directory', async () => {

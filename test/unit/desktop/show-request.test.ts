@@ -45,7 +45,7 @@ describe('a request to show something', () => {
 
   it('gives an unknown host a read-only connection that has no credentials and is not saved', async () => {
     expect((await show('kafka://other:1/orders')).added).toEqual([
-      ['connections.add', { name: 'other:1', bootstrap: ['other:1'], readOnly: true, isKept: false }],
+      ['connections.add', { name: 'other:1', bootstrap: ['other:1'], readOnly: true, isKept: false, isOpened: true }],
     ])
   })
 
