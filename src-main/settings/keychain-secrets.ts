@@ -39,9 +39,10 @@ export class KeychainSecrets implements SecretStore {
   readonly #prepared = new Map<string, string>()
   /** By key, the entries that could not be encrypted. They take precedence over the saved ones, which stay in the file. */
   readonly #unsaved = new Map<string, SecretEntry>()
+  /** The ciphertexts to which access was denied. They stay locked until the app restarts, or every poll could prompt again. */
+  readonly #denied = new Set<string>()
   readonly #listeners: (() => void)[] = []
   #unlocking: Promise<void> | undefined
-  #wasDenied = false
 
   constructor(folder: string, keychain: Keychain, onProblem: (problem: string) => void) {
     this.#keychain = keychain
@@ -68,9 +69,10 @@ export class KeychainSecrets implements SecretStore {
   }
 
   read(key: string): SecretEntry | undefined {
-    if (this.#findLocked(key) === undefined) return this.#unsaved.get(key) ?? this.#decrypted.get(this.#sealed[key] ?? '')
+    const locked = this.#findLocked(key)
+    if (locked === undefined) return this.#unsaved.get(key) ?? this.#decrypted.get(this.#sealed[key] ?? '')
     void this.unlock([key])
-    throw createLockedError({ wasDenied: this.#wasDenied })
+    throw createLockedError({ wasDenied: this.#denied.has(locked) })
   }
 
   write(key: string, entry: SecretEntry | undefined): void {
@@ -88,7 +90,7 @@ export class KeychainSecrets implements SecretStore {
   }
 
   async unlock(keys: readonly string[]): Promise<void> {
-    if (keys.every(key => this.#findLocked(key) === undefined)) return
+    if (this.#listUntried(keys).length === 0) return
     this.#unlocking ??= this.#decryptAll().finally(() => {
       this.#unlocking = undefined
     })
@@ -121,12 +123,16 @@ export class KeychainSecrets implements SecretStore {
     return ciphertext === undefined || this.#unsaved.has(key) || this.#decrypted.has(ciphertext) ? undefined : ciphertext
   }
 
+  /** Returns the locked ciphertexts for which the keychain has not denied access. */
+  #listUntried(keys: readonly string[]): string[] {
+    return keys.flatMap(key => this.#findLocked(key) ?? []).filter(ciphertext => !this.#denied.has(ciphertext))
+  }
+
   /** All entries share one key, so decrypting the others causes no further prompt. */
   async #decryptAll(): Promise<void> {
-    const locked = Object.keys(this.#sealed).flatMap(key => this.#findLocked(key) ?? [])
-    const results = await Promise.allSettled(locked.map(ciphertext => this.#decrypt(ciphertext)))
-    this.#wasDenied = results.some(it => it.status === 'rejected')
-    if (results.every(it => it.status === 'rejected')) return
+    const locked = this.#listUntried(Object.keys(this.#sealed))
+    await Promise.all(locked.map(ciphertext => this.#decrypt(ciphertext).catch(() => this.#denied.add(ciphertext))))
+    if (locked.every(ciphertext => this.#denied.has(ciphertext))) return
     this.#saveNames()
     for (const listener of this.#listeners) listener()
   }
@@ -178,8 +184,9 @@ const createLockedError = ({ wasDenied }: { readonly wasDenied: boolean }): Fail
     wasDenied
       ? {
           code: 'REFUSED',
-          message: 'the system keychain did not give access to the saved password',
-          hint: 'Restart Brokerbench, and unlock the keychain or allow access when it asks. The password is still saved.',
+          // The CLI prints no hints, so the advice is part of the message.
+          message:
+            'the system keychain did not give access to the saved password: restart the app, and unlock the keychain or allow access when it asks',
         }
       : {
           code: 'REFUSED',

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openApi } from '../../../src-main/api/api.ts'
+import { unlockSecrets } from '../../../src-main/api/unlock-secrets.ts'
 import { bridgeTo } from '../../../src-main/base/calls/handlers.ts'
 import { newNotices } from '../../../src-main/base/notices.ts'
 import { deferred } from '../../../src-main/base/scheduling/async.ts'
@@ -144,6 +145,38 @@ describe('a keychain that has not responded', () => {
     expect(app.connections.secrets(id).password).toBe('hunter2')
   })
 
+  it('delays the test of a connection, which then uses the saved password', async () => {
+    const { folder, id } = await saveConnections()
+    const prompt = createPrompt()
+    const app = await startApp(folder, prompt.safeStorage)
+    const testing = app.call('connections.test', { connection: id, bootstrap: ['127.0.0.1:9092'], security: secured.security })
+    await prompt.opened
+    prompt.answer('allow')
+    await expect(testing).resolves.not.toEqual([])
+  })
+
+  it('is asked for the second connection of a copy or a comparison', async () => {
+    const { folder, id, plainId } = await saveConnections()
+    const { safeStorage } = createPrompt('allow')
+    const store = openSecretStore({ safeStorage, platform: 'darwin', folder, onProblem: () => undefined })
+    await unlockSecrets(
+      store,
+      'records.compare',
+      { connection: plainId, target: { connection: id } },
+      new AbortController().signal,
+    )
+    expect(store.read(id)).toMatchObject(secured.secrets)
+  })
+
+  it('is not needed to list secrets after another connection has been removed', async () => {
+    const { folder, id } = await saveConnections()
+    const earlier = await startApp(folder, createPrompt('allow').safeStorage)
+    const other = await earlier.call('connections.add', { ...plain, secrets: { password: 'other' } })
+    const app = await startApp(folder, createPrompt().safeStorage)
+    await app.call('connections.remove', { connection: other.id })
+    expect(app.connections.get(id).secretsKept.password).toBe(true)
+  })
+
   it('postpones background lag history', async () => {
     const { folder, id } = await saveConnections()
     const prompt = createPrompt()
@@ -187,6 +220,31 @@ describe.each([
     expect(secretsKept).toMatchObject({ password: true, where: 'session' })
     expect([app.connections.secrets(id).password, existsSync(join(folder, 'secrets.json'))]).toEqual(['hunter2', false])
   })
+})
+
+it('does not ask the keychain again after a denial, and says how to be asked', async () => {
+  const { folder, id } = await saveConnections()
+  const prompt = createPrompt('deny')
+  const app = await startApp(folder, prompt.safeStorage)
+  await app.connections.unlock(id)
+  const { callCount } = prompt
+  await expect(app.call('connections.identify', { connection: id })).rejects.toThrow('restart the app')
+  expect(prompt.callCount).toBe(callCount)
+})
+
+it('does not take a password for lost if only another provider can encrypt', async () => {
+  const { folder, id } = await saveConnections()
+  const safeStorage = { ...publicKeyFallback, encryptStringAsync: (text: string) => Promise.resolve(seal(text, 'v12')) }
+  const app = await startApp(folder, safeStorage, 'linux')
+  await expect(app.call('connections.identify', { connection: id })).rejects.toThrow('did not give access')
+})
+
+it('exports which secrets a connection from 0.6.0 needs', async () => {
+  const { folder, id, replaceEntry } = await saveConnections()
+  replaceEntry(seal('{"password":"old","registryToken":"token"}'))
+  const app = await startApp(folder, createPrompt('allow').safeStorage)
+  await app.call('connections.update', { connection: id, registry: { url: 'https://registry.invalid', username: null } })
+  expect(await app.call('connections.export', { connections: [id] })).toContain('registryToken')
 })
 
 it('does not take basic_text for a keychain', async () => {
