@@ -59,6 +59,7 @@ export const texts = {
   failing: {
     label: (name: string) => `Connection test for ${name}`,
     testing: (name: string) => `Testing ${name} step by step…`,
+    notTested: (name: string) => `${name} could not be tested`,
     failsAt: (name: string, step: string) => `${name} fails at ${step}`,
     edit: 'Edit…',
     again: 'Test again',

@@ -53,6 +53,7 @@ export function FailingStep({ view, onEdit, onRetest }: FailingStepProps) {
   const steps = test.steps?.filter(({ step, state }) => state === 'failed' || !isIrrelevant[step])
   const failedStep = steps?.find(({ state }) => state === 'failed')
   const formatHeading = () => {
+    if (test.failure !== undefined) return words.notTested(view.name)
     if (failedStep !== undefined) return words.failsAt(view.name, failedStep.title)
     return steps === undefined ? words.testing(view.name) : summarizeTest(steps)
   }

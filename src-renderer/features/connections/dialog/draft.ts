@@ -14,6 +14,7 @@ import {
   buildGlueSettings,
   createServiceDraft,
   buildServiceSettings,
+  assumeUnlistedSecrets,
   validateServices,
   type Service,
   services,
@@ -152,7 +153,8 @@ export const parseAddresses = (text: string): string[] =>
     .map(part => part.replace(/^[A-Za-z][A-Za-z0-9_]*:\/\//, ''))
 
 /** Returns the validation errors by field. Secrets that are already stored don't have to be entered again. */
-export function validateDraft(draft: ConnectionDraft, storedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
+export function validateDraft(draft: ConnectionDraft, listedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
+  const storedSecrets = assumeUnlistedSecrets(listedSecrets)
   const problems: { [Field in DraftField]?: string } = {}
   const bootstrapProblem = validateBootstrap(draft.bootstrap)
   if (bootstrapProblem !== undefined) problems.bootstrap = bootstrapProblem

@@ -81,12 +81,29 @@ type StoredSecrets = ConnectionView['secretsKept'] | undefined
 export const isStored = (storedSecrets: StoredSecrets, service: Service, part: SecretPart): boolean =>
   storedSecrets?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
 
-export const validateServices = (draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems => ({
-  ...validateService('registry', draft, storedSecrets),
-  ...validateService('connect', draft, storedSecrets),
-  ...validateRegistryOauth(draft, storedSecrets),
-  ...validateGlue(draft),
-})
+/** While the keychain has not said which secrets an earlier release saved, none of them counts as missing. */
+export const assumeUnlistedSecrets = (storedSecrets: StoredSecrets): StoredSecrets =>
+  storedSecrets?.isIncomplete === true
+    ? {
+        ...storedSecrets,
+        password: true,
+        key: true,
+        oauthSecret: true,
+        registryKey: true,
+        registryClientSecret: true,
+        connectKey: true,
+      }
+    : storedSecrets
+
+export function validateServices(draft: AllServicesDraft, listedSecrets: StoredSecrets): ServiceProblems {
+  const storedSecrets = assumeUnlistedSecrets(listedSecrets)
+  return {
+    ...validateService('registry', draft, storedSecrets),
+    ...validateService('connect', draft, storedSecrets),
+    ...validateRegistryOauth(draft, storedSecrets),
+    ...validateGlue(draft),
+  }
+}
 
 /** Such as `https://host:8081/registry`, without credentials, query or fragment. */
 const serviceUrlPattern = /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/

@@ -186,6 +186,14 @@ describe('the connection form', () => {
     expect(buildAddInput({ ...changed, oauthFile: '/token' }).secrets).toEqual({ oauthSecret: null })
   })
 
+  it('requires no secret that the keychain has not listed yet, unless the user deletes it', () => {
+    const unlisted = { password: false, key: false, registryPassword: false, isIncomplete: true, where: 'keychain' } as const
+    const registry = { registryUrl: 'https://registry', registryCertificatePem: pem }
+    const saved: ConnectionDraft = { ...secure, ...registry, password: secret(''), certificatePem: pem }
+    expect(validateDraft(saved, unlisted)).toEqual({})
+    expect(Object.keys(validateDraft({ ...saved, password: { text: '', isForgotten: true } }, unlisted))).toEqual(['password'])
+  })
+
   it('treats a certificate field with only white space as empty', () => {
     expect(validateDraft({ ...secure, caPem: '\n', certificatePem: ' ' }, undefined)).toEqual({})
   })
