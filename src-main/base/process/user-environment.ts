@@ -58,6 +58,13 @@ export function setShellVariables(variables: Promise<Environment> | undefined): 
 /** Undefined unless the app reads the login shell. */
 export const getShellVariables = (): Promise<Environment> | undefined => shellVariables
 
+/** Adds the likely cause to the message about a missing program, if the login shell has reported no variables. */
+export async function explainMissingProgram(message: string): Promise<string> {
+  const variables = await shellVariables
+  if (variables === undefined || Object.keys(variables).length > 0) return message
+  return `${message}. The app cannot read the login shell's environment: its log says why`
+}
+
 /** Returns the environment with which to start any of the user's programs. Waits if the login shell is still being read. */
 export async function loadUserEnvironment(own: Environment = process.env): Promise<Environment> {
   return mergeEnvironments(own, (await shellVariables) ?? {}, process.platform)

@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { collectOutput, type Environment, hasProcessGroups, withOutput } from '../../base/process/child-processes.ts'
-import { loadUserEnvironment } from '../../base/process/user-environment.ts'
+import { explainMissingProgram, loadUserEnvironment } from '../../base/process/user-environment.ts'
 
 const timeoutMs = 30_000
+const commandNotFoundStatus = 127
 
 const spawnOptions = { windowsHide: true, detached: hasProcessGroups }
 
@@ -13,7 +14,10 @@ const spawnOptions = { windowsHide: true, detached: hasProcessGroups }
 export async function tokenFromCommand(command: string, limitMs = timeoutMs): Promise<FreshToken> {
   const env = await loadUserEnvironment()
   const child = spawn(command, { ...spawnOptions, shell: true, env, stdio: ['ignore', 'pipe', 'pipe'] })
-  const { stdout, stderr } = await collectOutput(child, 'the token command', limitMs)
+  const { stdout, stderr } = await collectOutput(child, 'the token command', limitMs).catch(async (error: Error) => {
+    if (child.exitCode === commandNotFoundStatus) error.message = await explainMissingProgram(error.message)
+    throw error
+  })
   const found = parseToken(stdout)
   if (found !== undefined) return found
   throw new Error(
@@ -49,7 +53,8 @@ export async function runVendorCli({ program, args, environment, advice }: Vendo
     return (await collectOutput(child, program, timeoutMs)).stdout
   } catch (error) {
     const isMissing = process.platform === 'win32' ? !isInWindowsPath(program) : child.pid === undefined
-    throw isMissing ? new Error(`${program} was not found in the PATH: ${advice}`, { cause: error }) : error
+    if (!isMissing) throw error
+    throw new Error(await explainMissingProgram(`${program} was not found in the PATH: ${advice}`), { cause: error })
   }
 }
 

@@ -86,6 +86,16 @@ test("token commands and vendors' CLIs wait for the shell's variables, which sta
   expect(process.env).not.toHaveProperty('FROM_PROFILE')
 })
 
+test('a missing program is blamed on the login shell only if that could not be read', async () => {
+  skipOnWindows('Windows has no login shell')
+  onTestFinished(() => setShellVariables(undefined))
+  const runs = [() => tokenFromCommand('missing-sdk'), () => runVendorCli({ program: 'missing-sdk', args: [], advice: '' })]
+  setShellVariables(Promise.resolve({}))
+  for (const run of runs) await expect(run()).rejects.toThrow('login shell')
+  setShellVariables(Promise.resolve({ PATH: '/bin' }))
+  for (const run of runs) await expect(run()).rejects.not.toThrow('login shell')
+})
+
 test("an AWS profile's credential process gets the shell's variables", async () => {
   const config = join(scratchFolder(), 'config')
   writeFileSync(config, '[profile work]\ncredential_process = sdk-keys\n')
