@@ -120,17 +120,22 @@ export async function findTaken(host: string, ports: readonly number[], isFree: 
 
 const searchTimeoutMs = 5_000
 
+/** Starts a search for ports, and returns whether it may still continue. */
+export function startSearchDeadline(nowMs: () => number = () => performance.now()): () => boolean {
+  const deadlineMs = nowMs() + searchTimeoutMs
+  return () => nowMs() < deadlineMs
+}
+
 /** Returns the first `count` consecutive free ports at or above `from`. */
 export async function findNextFreePorts(
   host: string,
   from: number,
   count: number,
   isFree: IsPortFree,
-  nowMs: () => number = () => performance.now(),
+  hasTimeLeft = startSearchDeadline(),
 ): Promise<number[]> {
-  const deadlineMs = nowMs() + searchTimeoutMs
   let first = from
-  while (first + count - 1 <= portMax && nowMs() < deadlineMs) {
+  while (first + count - 1 <= portMax && hasTimeLeft()) {
     const ports = listConsecutive(first, count)
     const taken = await findTaken(host, ports, isFree)
     if (taken.length === 0) return ports

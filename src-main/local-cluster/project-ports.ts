@@ -3,7 +3,14 @@
 // 9092, 8081 and 9080, the second 9192, 8181 and 9180, and so on. A project leaves its block only if a broker's port is taken.
 // A service whose port is taken moves alone, to the next free one. Every move is permanent, or the order in which two projects start
 // would decide which registry is where.
-import { defaultPort, findNextFreePorts, findTaken, type IsPortFree, listConsecutive } from './port-choice.ts'
+import {
+  defaultPort,
+  findNextFreePorts,
+  findTaken,
+  type IsPortFree,
+  listConsecutive,
+  startSearchDeadline,
+} from './port-choice.ts'
 
 export interface ServicePorts {
   readonly registry: number
@@ -97,7 +104,8 @@ function findPreferredServicePorts({ port, lastBrokerPorts, lastServicePorts }: 
 
 /** Skips the first block, because applications that use the default ports were probably meant for another cluster. */
 async function findFreeBlock(request: ProjectPortRequest, isFree: IsPortFree): Promise<ProjectPorts> {
-  for (let index = 1; index < blockCount; index++) {
+  const hasTimeLeft = startSearchDeadline()
+  for (let index = 1; index < blockCount && hasTimeLeft(); index++) {
     const block = toBlock(index, request)
     // Services are checked only if the brokers' ports are free. A check reserves its port, and another project may be starting there.
     if ((await findTaken(request.host, block.brokers, isFree)).length > 0) continue

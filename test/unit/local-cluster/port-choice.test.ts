@@ -8,6 +8,7 @@ import {
   createPortReservations,
   findNextFreePorts,
   isPortFree,
+  startSearchDeadline,
 } from '../../../src-main/local-cluster/port-choice.ts'
 import { freePorts } from '../../helpers/system/free-ports.ts'
 
@@ -70,9 +71,15 @@ it('clusters that start at the same moment on different ports choose different p
 it('a search ends at its deadline, and names the ports that it has tried', async () => {
   let elapsedMs = 0
   const isSlowAndTaken = () => Promise.resolve((elapsedMs += 500) < 0)
-  await expect(findNextFreePorts(host, 9092, 1, isSlowAndTaken, () => elapsedMs)).rejects.toThrow(
-    'cannot find 1 free port on 127.0.0.1 between 9092 and 9101: choose others with --port',
-  )
+  await expect(
+    findNextFreePorts(
+      host,
+      9092,
+      1,
+      isSlowAndTaken,
+      startSearchDeadline(() => elapsedMs),
+    ),
+  ).rejects.toThrow('cannot find 1 free port on 127.0.0.1 between 9092 and 9101: choose others with --port')
 })
 
 it('a port that cannot be checked is not called taken', async () => {
