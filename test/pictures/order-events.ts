@@ -2,18 +2,22 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import avro from 'avsc'
 import protobuf from 'protobufjs'
-import { Producer } from '../../broker-core/client/node/index.ts'
+import { Consumer, Producer } from '../../broker-core/client/node/index.ts'
 import type { Stage } from './stage.ts'
 
-export const followedOrder = 'ORD-482913'
-const firstOrderNumber = 481_000
+const followedNumber = 482_913
+export const followedOrder = `ORD-${followedNumber}`
 const orderCount = 2_400
+/** The followed order is about 12 minutes old. */
+const firstOrderNumber = followedNumber + 34 - orderCount
 const orderIntervalMs = 21_347
+const partitionCount = 3
 
 const topics = {
   checkout: 'retail.checkout.order-placed.v1',
   table: 'cdc.salesdb.public.orders',
   stock: 'retail.inventory.stock-reserved.v1',
+  risk: 'retail.risk.fraud-check.v1',
   payments: 'retail.billing.payment-status.v2',
   parcels: 'retail.logistics.parcel-tracking.v1',
   emails: 'retail.messaging.email-sent.v1',
@@ -37,22 +41,27 @@ const paymentType = avro.Type.forSchema({
 })
 const parcelSchema = 'syntax = "proto3"; message Parcel { string state = 1; string order_id = 2; string carrier = 3; }'
 const parcelType = protobuf.parse(parcelSchema).root.lookupType('Parcel')
+const riskSchema = 'syntax = "proto3"; message FraudCheck { string result = 1; string order_id = 2; int32 score = 3; }'
+const riskType = protobuf.parse(riskSchema).root.lookupType('FraudCheck')
 
 /** What precedes a value in Confluent's wire format. */
 interface SchemaPrefixes {
   readonly payment: Buffer
   readonly parcel: Buffer
+  readonly risk: Buffer
 }
 
 export async function writeOrderEvents(stage: Stage): Promise<void> {
   for (const topic of [...Object.values(topics), ...otherTopics])
-    await stage.call('topics.create', { connection: 'local', topic, partitions: 3, replicationFactor: 3 })
+    await stage.call('topics.create', { connection: 'local', topic, partitions: partitionCount, replicationFactor: 3 })
   const firstMessageIndex = Buffer.of(0)
   const prefixes = {
     payment: await registerSchema(stage, topics.payments, 'AVRO', JSON.stringify(paymentType.schema())),
     parcel: Buffer.concat([await registerSchema(stage, topics.parcels, 'PROTOBUF', parcelSchema), firstMessageIndex]),
+    risk: Buffer.concat([await registerSchema(stage, topics.risk, 'PROTOBUF', riskSchema), firstMessageIndex]),
   }
-  const startMs = Date.now() - 3_600_000 - orderCount * orderIntervalMs
+  const nowMs = Date.now()
+  const startMs = nowMs - orderCount * orderIntervalMs
   const records = Array.from({ length: orderCount }, (_, index) =>
     createRecords(firstOrderNumber + index, startMs + index * orderIntervalMs, prefixes),
   )
@@ -60,10 +69,30 @@ export async function writeOrderEvents(stage: Stage): Promise<void> {
   await Promise.all(
     records
       .flat()
+      .filter(record => record.timestamp < nowMs)
       .sort((a, b) => a.timestamp - b.timestamp)
       .map(record => producer.send(record)),
   )
   await producer.close()
+  await startStuckShipping(stage, startMs + (followedNumber - firstOrderNumber) * orderIntervalMs)
+}
+
+/** Commits the payments from before `stuckAtMs`, and then stays in its group without polling, like an application that hangs. */
+async function startStuckShipping(stage: Stage, stuckAtMs: number): Promise<void> {
+  const consumer = new Consumer({
+    'bootstrap.servers': stage.bootstrap,
+    'group.id': 'shipping',
+    'client.id': 'shipping-1',
+    'auto.offset.reset': 'earliest',
+    'enable.auto.commit': false,
+  })
+  stage.atEnd(() => consumer.close())
+  consumer.subscribe(topics.payments)
+  const firstWaiting = new Map<number, number>()
+  while (firstWaiting.size < partitionCount)
+    for (const { partition, offset, timestamp } of await consumer.poll())
+      if (timestamp >= stuckAtMs && !firstWaiting.has(partition)) firstWaiting.set(partition, offset)
+  await consumer.commitSync([...firstWaiting].map(([partition, offset]) => ({ topic: topics.payments, partition, offset })))
 }
 
 async function registerSchema({ registry }: Stage, topic: string, schemaType: string, schema: string): Promise<Buffer> {
@@ -122,6 +151,10 @@ function createRecords(orderNumber: number, placedMs: number, prefixes: SchemaPr
     const parcel = parcelType.encode({ state, orderId, carrier: ['DHL', 'UPS'][orderNumber % 2] }).finish()
     return toRecord(topics.parcels, afterMs, Buffer.concat([prefixes.parcel, parcel]))
   }
+  const email = `${customer.toLowerCase()}@example.com`
+  const fraudCheck = riskType
+    .encode({ result: orderNumber % 50 === 0 ? 'REVIEW' : 'APPROVED', orderId, score: orderNumber % 37 })
+    .finish()
   return [
     toCloudEvent(topics.checkout, 0, {
       orderId,
@@ -132,11 +165,13 @@ function createRecords(orderNumber: number, placedMs: number, prefixes: SchemaPr
     }),
     toChange(184, null, 'PLACED'),
     toCloudEvent(topics.stock, 431, { orderId, sku, warehouse: ['Venlo', 'Erfurt'][orderNumber % 2] }),
+    toRecord(topics.risk, 1_105, Buffer.concat([prefixes.risk, fraudCheck])),
     toPayment(1_760, 'AUTHORIZED'),
     toChange(1_972, 'PLACED', 'PAID'),
+    toCloudEvent(topics.emails, 4_310, { orderId, template: 'order-confirmed', to: email }),
     toParcel(2_462_310, 'SHIPPED'),
     toChange(2_462_548, 'PAID', 'SHIPPED'),
     toPayment(2_463_405, 'CAPTURED'),
-    toCloudEvent(topics.emails, 2_466_820, { orderId, template: 'on-its-way', to: `${customer.toLowerCase()}@example.com` }),
+    toCloudEvent(topics.emails, 2_466_820, { orderId, template: 'on-its-way', to: email }),
   ]
 }

@@ -18,8 +18,8 @@ ensureBuild(say)
 const chromium = findChromium(say)
 if (!chromium.path) fail(`No pictures were taken: ${chromium.reason}.`)
 
-// At the same depth as test/helpers, whose files find the project relative to their own folder.
-const outDir = join(projectFolder, 'node_modules', '.cache')
+// At the same depth as the folders of test/helpers, whose files find the project relative to their own folder.
+const outDir = join(projectFolder, 'node_modules', '.cache', 'pictures')
 const { build } = await import('vite')
 await build({
   root: projectFolder,

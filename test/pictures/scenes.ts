@@ -33,7 +33,14 @@ const changeTopics = ['customer_orders', 'customer_order_items', 'customer_addre
 type Sequence = Readonly<Record<string, Scene>>
 
 const retailerScenes: Sequence = {
-  'six-topics': { prepare: writeOrderEvents, address: 'local/overview', act: findOrder, shows: 'The longest wait' },
+  'six-topics': {
+    prepare: writeOrderEvents,
+    // A member that has committed only once is reported after 150 s.
+    waitSeconds: 160,
+    address: 'local/overview',
+    act: findOrder,
+    shows: 'has not committed',
+  },
 }
 
 const shopScenes: Sequence = {
