@@ -5,7 +5,7 @@ import { projectFolder } from '../helpers/project/source-files.ts'
 
 // Without a shell, Windows starts only executables, and `brokerbench` is a batch file there.
 it('the manual repeats each MCP configuration for Windows, through cmd /c', () => {
-  const page = readFileSync(join(projectFolder, 'docs', 'reference', 'kafka-commands.md'), 'utf8')
+  const page = readFileSync(join(projectFolder, 'docs', 'guides', 'agents.md'), 'utf8')
   const servers = [...page.matchAll(/^\{ "mcpServers".*/gm)].map(
     ([json]) => JSON.parse(json).mcpServers.kafka as { command: string; args: string[] },
   )
