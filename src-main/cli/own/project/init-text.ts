@@ -12,7 +12,7 @@ import { CommandFailure } from '../../shell/failure.ts'
 const clusterSection = `# Start this cluster with "brokerbench up", and run that again after a change.
 cluster:
   brokers: 1
-  # Without these, the ports move together if one of them is taken.
+  # Without these, a port moves if another program is using it.
   # port: 9092
   # registryPort: 8081
 `
