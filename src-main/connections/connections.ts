@@ -108,7 +108,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
   // Others subscribe to `list`, so every change to one of the three stores ends with `publish`.
   const list = watched<readonly ConnectionView[]>(readAll())
   const publish = () => list.set(readAll())
-  secretStore.onUnlocked?.(publish)
+  secretStore.onLockStateChanged?.(publish)
   const get = (id: string) => {
     const view = list.value.find(candidate => candidate.id === id)
     if (view === undefined) throw notFound(`there is no connection ${JSON.stringify(id)}`)
@@ -176,11 +176,15 @@ export function openConnections(options: ConnectionsOptions): Connections {
 }
 
 /** Adds the service addresses to a profile, and `secretsKept`, which tells the UI which secrets are stored. */
-const toConnectionView = (profile: ProfileWithKind, services: ConnectionServiceStore, store: SecretStore): ConnectionView => ({
-  ...profile,
-  ...services.read(profile.id),
-  secretsKept: storedSecretsView(store, profile.id),
-})
+function toConnectionView(profile: ProfileWithKind, services: ConnectionServiceStore, store: SecretStore): ConnectionView {
+  const keychain = store.findLockState?.(listEntryKeys(profile.id, { withConnect: false }))
+  return {
+    ...profile,
+    ...services.read(profile.id),
+    secretsKept: storedSecretsView(store, profile.id),
+    ...(keychain && { keychain }),
+  }
+}
 
 /** Replaces the list and aborts writes that are no longer allowed. Returns the ids of connections that were removed or must reconnect. */
 function replaceList(list: Connections['list'], next: readonly ConnectionView[], writeSignals: WriteSignals): string[] {

@@ -91,10 +91,13 @@ export class KeychainSecrets implements SecretStore {
 
   async unlock(keys: readonly string[]): Promise<void> {
     if (this.#listUntried(keys).length === 0) return
-    this.#unlocking ??= this.#decryptAll().finally(() => {
-      this.#unlocking = undefined
-    })
+    if (this.#unlocking === undefined) this.#setUnlocking(this.#decryptAll().finally(() => this.#setUnlocking(undefined)))
     await this.#unlocking
+  }
+
+  findLockState(keys: readonly string[]): 'locked' | 'waiting' | undefined {
+    if (this.#listUntried(keys).length === 0) return undefined
+    return this.#unlocking === undefined ? 'locked' : 'waiting'
   }
 
   async prepareWrite(entry: SecretEntry): Promise<void> {
@@ -104,7 +107,7 @@ export class KeychainSecrets implements SecretStore {
     if (encrypted !== undefined) this.#prepared.set(json, encrypted.toString('base64'))
   }
 
-  onUnlocked(listener: () => void): void {
+  onLockStateChanged(listener: () => void): void {
     this.#listeners.push(listener)
   }
 
@@ -132,8 +135,11 @@ export class KeychainSecrets implements SecretStore {
   async #decryptAll(): Promise<void> {
     const locked = this.#listUntried(Object.keys(this.#sealed))
     await Promise.all(locked.map(ciphertext => this.#decrypt(ciphertext).catch(() => this.#denied.add(ciphertext))))
-    if (locked.every(ciphertext => this.#denied.has(ciphertext))) return
-    this.#saveNames()
+    if (!locked.every(ciphertext => this.#denied.has(ciphertext))) this.#saveNames()
+  }
+
+  #setUnlocking(unlocking: Promise<void> | undefined): void {
+    this.#unlocking = unlocking
     for (const listener of this.#listeners) listener()
   }
 

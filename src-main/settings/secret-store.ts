@@ -18,7 +18,9 @@ export interface SecretStore {
   unlock?(keys: readonly string[]): Promise<void>
   /** Encrypts an entry for the `write` that follows. An entry that is not encrypted is kept only for the session. */
   prepareWrite?(entry: SecretEntry): Promise<void>
-  onUnlocked?(listener: () => void): void
+  /** `waiting` while the keychain is being asked for one of the entries. Undefined if it has responded, or is not needed. */
+  findLockState?(keys: readonly string[]): 'locked' | 'waiting' | undefined
+  onLockStateChanged?(listener: () => void): void
   /** Reloads what other running instances of the app have saved, if the store is shared with them. */
   refresh?(): void
 }

@@ -14,6 +14,7 @@ import { useTimeZone } from '../preferences/use-appearance.ts'
 import { Button } from '../widgets/controls/button.tsx'
 import { Banner } from '../widgets/display/states.tsx'
 import { formatTime } from '../widgets/display/time.ts'
+import { useDebounced } from '../widgets/use-debounced.ts'
 import { texts } from './texts.ts'
 import { bridge, failureOf } from '../bridge/bridge.ts'
 import { ConfirmDialog } from '../widgets/dialogs/confirm.tsx'
@@ -84,6 +85,20 @@ export function NotStartedBanner({ connection, page }: BandProps) {
   const stopped = useLocalCluster(({ local }) => (local?.state === 'stopped' && local.readyAfterMs === null ? local : undefined))
   const isLocalCluster = useLocalState(connection) !== undefined
   return stopped === undefined || !isLocalCluster || page === 'overview' ? null : <LocalBanner local={stopped} />
+}
+
+/** A keychain that does not prompt responds within this time, and so causes no banner. */
+const keychainGraceMs = 500
+
+/** Explains why a page is still loading. The keychain's prompt may be behind another window. */
+export function KeychainBanner({ connection }: BandProps) {
+  const state = useConnection(connection ?? '')?.keychain ?? null
+  if (useDebounced(state, keychainGraceMs) !== 'waiting') return null
+  return (
+    <Banner tone="warn">
+      <strong>{texts.keychain.waiting}</strong> {texts.keychain.advice}
+    </Banner>
+  )
 }
 
 /** A banner shown while a quota is delaying the app's requests, whichever page has sent them. */

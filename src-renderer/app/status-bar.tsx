@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { ClusterStatus } from '../../src-main/contract/views/cluster.ts'
-import { useClusterState, useClusterStatus } from '../common/cluster/cluster-state.ts'
+import { useClusterState, useClusterStatus, useStatusFailure } from '../common/cluster/cluster-state.ts'
 import { useConnection } from '../common/cluster/connections.ts'
 import { useHasNoController } from '../common/monitoring/diagnosis.ts'
 import { SamplingNote } from '../common/monitoring/sampling-note.tsx'
@@ -60,8 +60,15 @@ function ClusterState({ connection }: { readonly connection: string | null }) {
 function ClusterMetrics({ connection }: { readonly connection: string | null }) {
   const { data } = useClusterStatus(connection)
   const { tone, text: healthText } = useClusterState(connection)
+  const failure = useStatusFailure(connection)
   const name = useConnection(connection ?? '')?.name
   const hasNoController = useHasNoController(connection)
+  if (data === undefined && failure !== undefined && name !== undefined)
+    return (
+      <span className="warn cut" title={failure.message}>
+        {words.notConnected(name)}
+      </span>
+    )
   if (data === undefined) return <span>{name === undefined ? '' : words.connecting(name)}</span>
   const wasEverReached = data.asOfMs > 0
   return (

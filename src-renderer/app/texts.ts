@@ -75,6 +75,8 @@ export const texts = {
     waiting: (seconds: number) => (seconds > 1 ? `Loading continues in ${seconds} s.` : 'Pages load more slowly.'),
   },
 
+  keychain: { waiting: 'Waiting for the system keychain.', advice: 'Allow access if the keychain asks for it.' },
+
   /** Replaces the address and the metrics for an opened log directory. */
   filesOnly: 'files without a broker',
 
@@ -82,6 +84,7 @@ export const texts = {
     label: 'Status',
     openToContainers: 'Local cluster open to containers',
     workbenchLost: 'Brokerbench is not responding',
+    notConnected: (name: string) => `${name}: not connected`,
     connecting: (name: string) => `${name}: connecting…`,
     states: { stopped: 'The cluster is stopped', stopping: 'The cluster is stopping', starting: 'The cluster is starting' },
     lastSeen: (duration: string) => `last seen ${duration} ago: `,

@@ -2,8 +2,15 @@
 // security settings, its tunnel (`route`), and the addresses of its schema registry, AWS Glue registry and Kafka Connect.
 // In the workbench, `connections` stores these settings and their secrets, and `clusters` holds the Kafka client of each connection.
 import { orCancelled } from '../../../broker-core/client/cancel.ts'
-import { clientSecurity, mergeSecrets, noSecrets, withDecryptedKey } from '../../connections/connection-secrets.ts'
+import {
+  clientSecurity,
+  mergeSecrets,
+  noSecrets,
+  type SecretsPatch,
+  withDecryptedKey,
+} from '../../connections/connection-secrets.ts'
 import type { Connections } from '../../connections/connections.ts'
+import type { ConnectionView } from '../../contract/views/app.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { glueAddress, testGlue } from '../../connections/registry/glue.ts'
 import { registryAddress, testRegistry } from '../../connections/registry/registry-settings.ts'
@@ -29,12 +36,15 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
     async 'connections.add'({ secrets, isKept: outlastsRestart, isOpened, ...profile }, { signal }) {
       const secretsPatch = await withDecryptedKey(secrets)
       await orCancelled(connections.prepareSecrets(null, secretsPatch), signal)
-      return connections.add(profile, secretsPatch ?? null, outlastsRestart, isOpened)
+      const view = connections.add(profile, secretsPatch ?? null, outlastsRestart, isOpened)
+      warnIfUnsaved(workbench, view, secretsPatch)
+      return view
     },
     async 'connections.update'({ connection, secrets, ...patch }, { signal }) {
       const secretsPatch = await withDecryptedKey(secrets)
       await orCancelled(connections.prepareSecrets(connection, secretsPatch), signal)
       const view = connections.update(connection, omitUndefined(patch), secretsPatch)
+      warnIfUnsaved(workbench, view, secretsPatch)
       const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
       const needsNewClient = changesClientSecrets(secrets) || clientSettings.some(it => it !== undefined)
       // Closes the connection's client. The next call creates one with the new settings.
@@ -70,6 +80,15 @@ export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connec
       return await testAllServices(input, connections, signal)
     },
   }
+}
+
+/** Without any keychain, the dialog says beforehand that secrets are not saved. A keychain's denial is known only afterwards. */
+function warnIfUnsaved({ secrets, notices }: Workbench, view: ConnectionView, patch: SecretsPatch | null | undefined): void {
+  const hasNewSecret = Object.values(patch ?? {}).some(secret => typeof secret === 'string')
+  if (secrets.prepareWrite === undefined || !hasNewSecret || view.secretsKept.where === 'keychain') return
+  const detail =
+    'The system keychain did not give access, so it is kept only until Brokerbench quits. Restart the app to be asked again.'
+  notices.add('warning', `The password of ${view.name} was not saved`, detail, view.id)
 }
 
 function listClusterIds({ connections, pins }: Workbench): Record<string, string | null> {

@@ -24,7 +24,7 @@ import {
   resolveCluster,
   type RunningApp,
 } from './resolve-cluster.ts'
-import { addNote, adviseOnFailure } from './secrets-advice.ts'
+import { addNote, adviseOnFailure, announceKeychainPrompt } from './secrets-advice.ts'
 
 export type ClusterContext = Pick<CommandContext<Options>, 'io' | 'connect' | 'route' | 'loadWriteGuard'> & {
   readonly given: ClusterFlags
@@ -68,6 +68,8 @@ export class CommandCluster {
     const pin = saved && settings?.savedPin(saved.name, bootstrap ?? '', io)
     if (pin !== undefined) cluster.#pinnedId = pin.expectedId
     await cluster.findApps()
+    const { secretsHolder } = cluster.resolved
+    if (secretsHolder !== undefined) void announceKeychainPrompt(secretsHolder, () => findAppWithConnections(io), io)
     return cluster
   }
 

@@ -40,7 +40,7 @@ export async function findAppWithConnections(io: CommandIo): Promise<RunningApp 
   await clusterRunningIn(app.folder, startClusterAdvice)
     .run('connections.watch', {}, { signal, onItem })
     .catch(() => undefined)
-  return { ...app, connections: new Map(views.map(view => [view.id, { hasSecrets: hasSecrets(view) }])) }
+  return { ...app, connections: new Map(views.map(view => [view.id, { hasSecrets: hasSecrets(view), keychain: view.keychain }])) }
 }
 
 /** No command uses Kafka Connect. */

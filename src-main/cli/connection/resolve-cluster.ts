@@ -1,6 +1,7 @@
 // Decides what the options of a command mean: which connection it uses, which schema registry and decoders, and which process does the
 // work. `command-cluster.ts` gathers the facts for this decision, and acts on it.
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
+import type { ConnectionView } from '../../contract/views/app.ts'
 import type { RunningFile } from '../../settings/running-file.ts'
 import type { ConnectionProfile } from '../../settings/settings-files.ts'
 
@@ -21,7 +22,7 @@ export interface RunningApp extends Pick<RunningFile, 'brokerPorts' | 'registryU
   /** Its data directory. */
   readonly folder: string
   /** The saved connections that it knows, by id, and whether it has secrets for each. Missing unless it was asked. */
-  readonly connections?: ReadonlyMap<string, { readonly hasSecrets: boolean }>
+  readonly connections?: ReadonlyMap<string, { readonly hasSecrets: boolean; readonly keychain?: ConnectionView['keychain'] }>
 }
 
 export interface ClusterFacts {

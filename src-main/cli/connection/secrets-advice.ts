@@ -1,7 +1,9 @@
 // A command's own process cannot read the app's keychain. These texts say what helps instead.
+import { setTimeout as wait } from 'node:timers/promises'
 import { ConnectFailure } from '../shell/failure.ts'
+import type { CommandIo } from '../shell/io.ts'
 import type { CommandCluster } from './command-cluster.ts'
-import type { SecretsProblem } from './resolve-cluster.ts'
+import type { AppConnection, RunningApp, SecretsProblem } from './resolve-cluster.ts'
 
 type AdvisedCluster = Pick<CommandCluster, 'saved' | 'options' | 'resolved' | 'configFlag'>
 
@@ -54,4 +56,24 @@ export function adviseOnFailure(failure: ConnectFailure, cluster: AdvisedCluster
   const mayHaveSecrets = Boolean(saved?.security?.certificatePem ?? saved?.route)
   const wouldAppHelp = secretsProblem === 'app-closed' || secretsProblem === 'other-version'
   return mayHaveSecrets && wouldAppHelp ? addNote(failure, `${appAdvice[secretsProblem]} if the connection has one.`) : failure
+}
+
+/** A keychain that does not prompt responds well within this time. */
+const keychainPollMs = 1_000
+
+/** Runs beside a command that the app serves, and says once why it is not progressing. It does not keep the process alive. */
+export async function announceKeychainPrompt(
+  { app, connection }: AppConnection,
+  findApp: () => Promise<RunningApp | undefined>,
+  io: Pick<CommandIo, 'printError' | 'signal'>,
+  pollMs = keychainPollMs,
+): Promise<void> {
+  let state = app.connections?.get(connection)?.keychain
+  while (state !== undefined) {
+    await wait(pollMs, undefined, { ref: false })
+    if (io.signal.aborted) return
+    state = (await findApp())?.connections?.get(connection)?.keychain
+    if (state === 'waiting')
+      return io.printError('Note: The app is waiting for the system keychain. Allow access if the keychain asks for it.')
+  }
 }

@@ -25,7 +25,7 @@ import { EmptyState } from '../../widgets/display/states.tsx'
 import { Resizer } from '../../widgets/layout/resizer.tsx'
 import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 import { useWidth } from '../../widgets/layout/use-width.ts'
-import { ConnectionLostBanner, FaultBand, NotStartedBanner, QuotaBanner, ReadOnlyBand } from '../bands.tsx'
+import { ConnectionLostBanner, FaultBand, KeychainBanner, NotStartedBanner, QuotaBanner, ReadOnlyBand } from '../bands.tsx'
 import { useCurrentConnection } from '../current-connection.ts'
 import { EntryTabs } from '../pages/entry-tabs.tsx'
 import { texts } from '../texts.ts'
@@ -157,6 +157,7 @@ const Sheet = memo(function Sheet({ tab, Page, isVisible, isActive, side, namesC
           <StableHeight>
             <ConnectionLostBanner connection={connection} page={route.kind} />
             <NotStartedBanner connection={connection} page={route.kind} />
+            <KeychainBanner connection={connection} />
             <QuotaBanner connection={connection} />
           </StableHeight>
           <EntryTabs route={route} />

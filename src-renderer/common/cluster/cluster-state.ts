@@ -2,6 +2,7 @@
 // The shell subscribes to the status once and fills a store, from which the other hooks read.
 import { create } from 'zustand'
 import { useEffect } from 'react'
+import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { ClusterStatus } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { reloadConnection } from '../../bridge/bridge.ts'
@@ -16,6 +17,7 @@ import { texts } from '../texts.ts'
 const clusterTexts = texts.cluster
 
 const useStatuses = create<Readonly<Record<string, ClusterStatus | undefined>>>(() => ({}))
+const useFailures = create<Readonly<Record<string, Failure | undefined>>>(() => ({}))
 
 /** The shell calls this once for each cluster on screen; other components use `useClusterStatus`. */
 export function useStatusSubscription(connection: string): void {
@@ -34,7 +36,15 @@ export function useStatusSubscription(connection: string): void {
     if (isReplaced) discardResults(connection)
   }, [isReplaced, connection])
   useEffect(() => () => useStatuses.setState({ [connection]: undefined }), [connection])
+  useEffect(() => {
+    useFailures.setState({ [connection]: failure })
+    return () => useFailures.setState({ [connection]: undefined })
+  }, [connection, failure])
 }
+
+/** Why a cluster has no status at all, for example because its password is not available. */
+export const useStatusFailure = (connection: string | null): Failure | undefined =>
+  useFailures(state => (connection === null ? undefined : state[connection]))
 
 export const useClusterStatus = (connection: string | null): { readonly data: ClusterStatus | undefined } => ({
   data: useStatuses(state => (connection === null ? undefined : state[connection])),

@@ -31,7 +31,8 @@ export function buildClusterRow(
   if (view.kind === 'directory') return { ...base, tone: 'faint', text: words.directory }
   const inactive = notRunningState(local)
   if (inactive !== undefined) return { ...base, ...inactive }
-  if (health === undefined) return { ...base, tone: 'faint', text: words.asking }
+  if (health === undefined)
+    return { ...base, tone: 'faint', text: view.keychain === 'waiting' ? words.waitingForKeychain : words.asking }
   const { figures, failure } = health
   if (figures === null) return { ...base, failure, tone: 'bad', text: withoutAddress(failure?.message ?? '') }
   return { ...base, figures, tone: figures.brief.tone, text: figures.brief.text }
@@ -66,8 +67,8 @@ function describeProblems(rows: readonly ClusterRow[]): Sentence | undefined {
 function describeHealthy(rows: readonly ClusterRow[]): Sentence | undefined {
   if (rows.length === 0) return undefined
   const healthyRows = rows.filter(({ tone }) => tone === 'good')
-  // `words.asking` is the text of a row whose first check is still running.
-  const pendingCount = rows.filter(({ text }) => text === words.asking).length
+  // These are the texts of a row whose first check is still running.
+  const pendingCount = rows.filter(({ text }) => text === words.asking || text === words.waitingForKeychain).length
   if (healthyRows.length === 0) return { tone: 'muted', main: pendingCount > 0 ? words.askingAll : words.noneRuns, rest: '' }
   const main = healthyRows.length === 1 ? words.oneAnswers(healthyRows[0]?.view.name ?? '') : words.allAnswer(healthyRows.length)
   // If a cluster shows this user no topics (`seesNothing`), its replicas cannot be claimed to be in sync.

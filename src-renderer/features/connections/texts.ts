@@ -37,6 +37,7 @@ export const texts = {
 
   health: {
     asking: 'Checking…',
+    waitingForKeychain: 'Waiting for the keychain…',
     directory: 'Files without a broker',
     rateHint: 'Records per second over the last 15 minutes. Rates and lag are measured once you have opened a cluster.',
     unreachable: (name: string) => `${name} cannot be reached.`,

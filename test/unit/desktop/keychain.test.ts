@@ -145,6 +145,19 @@ describe('a keychain that has not responded', () => {
     expect(app.connections.secrets(id).password).toBe('hunter2')
   })
 
+  it.each(['allow', 'deny'] as const)('is named in the list of connections until the user chooses to %s', async answer => {
+    const { folder, id } = await saveConnections()
+    const prompt = createPrompt()
+    const app = await startApp(folder, prompt.safeStorage)
+    const listStates = () => app.connections.list.value.map(it => it.keychain)
+    expect(listStates()).toEqual(['locked', undefined])
+    const unlocking = app.connections.unlock(id)
+    expect(listStates()).toEqual(['waiting', undefined])
+    prompt.answer(answer)
+    await unlocking
+    expect(listStates()).toEqual([undefined, undefined])
+  })
+
   it('delays the test of a connection, which then uses the saved password', async () => {
     const { folder, id } = await saveConnections()
     const prompt = createPrompt()
@@ -220,6 +233,17 @@ describe.each([
     expect(secretsKept).toMatchObject({ password: true, where: 'session' })
     expect([app.connections.secrets(id).password, existsSync(join(folder, 'secrets.json'))]).toEqual(['hunter2', false])
   })
+
+  it('warns each time that a password could not be saved', async () => {
+    const app = await startApp(scratchFolder(), safeStorage, platform)
+    const { id } = await app.call('connections.add', { ...plain, secrets: secured.secrets })
+    await app.call('connections.update', { connection: id, name: 'Renamed', secrets: { keyPem: null } })
+    await app.call('connections.update', { connection: id, secrets: { password: 'other' } })
+    expect(app.notices.items.map(it => it.title)).toEqual([
+      'The password of Plain was not saved',
+      'The password of Renamed was not saved',
+    ])
+  })
 })
 
 it('does not ask the keychain again after a denial, and says how to be asked', async () => {
@@ -255,7 +279,7 @@ it('does not take basic_text for a keychain', async () => {
     'linux',
   )
   const { secretsKept } = await app.call('connections.add', { ...plain, secrets: secured.secrets })
-  expect([secretsKept.where, prompt.callCount]).toEqual(['session', 0])
+  expect([secretsKept.where, prompt.callCount, app.notices.items]).toEqual(['session', 0, []])
 })
 
 it.each([
@@ -290,4 +314,5 @@ it('accepts a new password if the keychain has lost the key of the saved one', a
   expect(readFile()).toBe(before)
   const { secretsKept } = await app.call('connections.update', { connection: id, secrets: { password: 'new' } })
   expect(secretsKept).toMatchObject({ password: true, where: 'keychain' })
+  expect(app.notices.items).toEqual([])
 })

@@ -40,3 +40,9 @@ it.each([
   const sentence = summarizeHealth(rows)
   expect(`${sentence?.main} ${sentence?.rest}`.trim()).toBe(text)
 })
+
+it('says that a cluster is waiting for the keychain, and counts it as pending', () => {
+  const row = buildClusterRow({ ...view('B'), keychain: 'waiting' }, undefined)
+  expect(row.text).toBe('Waiting for the keychain…')
+  expect(summarizeHealth([responding('A'), row])?.rest).toBe('1 has not responded yet.')
+})
