@@ -1,9 +1,9 @@
 // The steps of the release trial that open the app's window. They read the page through Chromium's debugging port.
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { basename, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import {
   expectEqual,
@@ -37,7 +37,7 @@ export function tryWindow(command) {
     ])
     try {
       await waitForPage(child, port, ({ title }) => title.endsWith('Local – Brokerbench'))
-      expectEqual('whether a plain start has created brokers', hasBrokerFolder(folder), true)
+      expectEqual('whether a plain start has started brokers', await hasStartedBrokers(folder), true)
     } finally {
       await stop(child)
     }
@@ -60,7 +60,7 @@ export function tryLink(executable, cli) {
       const child = start(buildLinkCommand(executable, link, folder, port), isWindows ? { LOCALAPPDATA: folder } : {})
       try {
         await waitForPage(child, port, ({ title, text }) => title.startsWith('orders') && text.includes(value))
-        expectEqual('whether a start by a link has created brokers', hasBrokerFolder(folder), false)
+        expectEqual('whether a start by a link has started brokers', await hasStartedBrokers(folder), false)
       } finally {
         if (process.platform === 'darwin') await stopOpenedApp(child, port)
         await stop(child)
@@ -90,7 +90,17 @@ const listSwitches = (folder, port) => [
   `--remote-debugging-port=${port}`,
   `--user-data-dir=${join(folder, 'profile')}`,
 ]
-const hasBrokerFolder = folder => readdirSync(folder, { recursive: true }).some(path => basename(path) === 'broker-1')
+
+/** Every start formats the brokers' folders. The app writes `running.json` once it has started them, or has left them stopped. */
+async function hasStartedBrokers(folder) {
+  for (const deadlineMs = Date.now() + hangTimeoutMs; Date.now() < deadlineMs; await wait(200)) {
+    const path = readdirSync(folder)
+      .map(name => join(folder, name, 'running.json'))
+      .find(existsSync)
+    if (path !== undefined) return JSON.parse(readFileSync(path, 'utf8')).isStopped !== true
+  }
+  throw new Error(`the app has written no running.json in ${folder}`)
+}
 
 async function findFreePort() {
   const server = createServer().listen(0, '127.0.0.1')
