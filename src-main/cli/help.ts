@@ -19,7 +19,7 @@ import {
 } from './commands.ts'
 import type { Command } from './shell/command.ts'
 import { UsageFailure } from './shell/failure.ts'
-import type { Option } from './shell/options.ts'
+import type { Option, Options } from './shell/options.ts'
 
 /** Whether the CLI is running from the npm package or from the desktop app. */
 type Program = 'package' | 'desktop'
@@ -48,9 +48,12 @@ function toDescription(name: string, command: Command): CommandDescription {
     summary,
     examples: command.examples.map(example => `${name} ${addressExample}${example}`.trimEnd()),
     actions,
-    flags: Object.fromEntries(Object.entries(options).map(([key, option]) => [key, toFlag(option)])),
+    flags: toFlags(options),
   }
 }
+
+export const toFlags = (options: Options): Record<string, Flag> =>
+  Object.fromEntries(Object.entries(options).map(([key, option]) => [key, toFlag(option)]))
 
 function toFlag({ letter, takes, placeholder, help, group }: Option<unknown>): Flag {
   if (takes === 'nothing') return { letter, help, group }

@@ -287,17 +287,25 @@ export const flagRows = flags => Object.entries(flags).map(([name, flag]) => [fo
  * The help of every command: its purpose, its examples, and its flags by group.
  * @param {CommandDescription} command
  */
-export function commandHelp(
-  { usage, summary, examples, actions = {}, flags, unused = {} },
-  program = 'brokerbench',
-  columns = defaultColumns,
-) {
+export function commandHelp(command, program = 'brokerbench', columns = defaultColumns) {
+  return `${wrap(formatSummary(command), columns).join('\n')}\n\n${formatSections(listHelpSections(command, program), columns)}`
+}
+
+/** @type {(command: CommandDescription) => string} */
+export const formatSummary = ({ summary }) =>
+  `${summary.charAt(0).toUpperCase()}${summary.slice(1)}${summary.endsWith('.') ? '' : '.'}`
+
+/**
+ * The content of a command's help. The manual's reference is generated from it too.
+ * @param {CommandDescription} command
+ * @returns {HelpSection[]}
+ */
+export function listHelpSections({ usage, examples, actions = {}, flags, unused = {} }, program = 'brokerbench') {
   // Only the command `open` has `unused` flags. All of them but `--open` configure the cluster that it starts for a bundle.
   const bundleFlags = formatFlagList(Object.keys(unused).filter(name => name !== 'open'))
   // The options go before a ` -- ` if the usage has one, and otherwise at its end.
   const usageWithOptions = usage.replace(/(?= -- )|$/, ' [OPTION]…')
-  /** @type {HelpSection[]} */
-  const sections = [
+  return [
     // The examples are rows without a description, so that they are not wrapped and can be pasted into a shell.
     ['examples', examples.map(example => [`${program} ${example}`, ''])],
     ['usage', [[`${program} ${usageWithOptions}`, '']]],
@@ -305,8 +313,6 @@ export function commandHelp(
     ...listFlagSections(flags),
     ['options of serve that apply only to a bundle, since otherwise no cluster starts', bundleFlags],
   ]
-  const sentence = `${summary.charAt(0).toUpperCase()}${summary.slice(1)}${summary.endsWith('.') ? '' : '.'}`
-  return `${wrap(sentence, columns).join('\n')}\n\n${formatSections(sections, columns)}`
 }
 
 /**

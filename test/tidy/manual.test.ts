@@ -11,7 +11,7 @@ import { openManual } from '../../src-main/base/process/open-manual.ts'
 import { findingIds } from '../../src-main/contract/finding-catalogue.ts'
 import { failureLinks, formatFailureCommand, linkToFinding } from '../../src-main/shared/wording/manual-links.ts'
 import type { ManualSearch } from '../../src-renderer/app/palette/use-manual-actions.ts'
-import { projectFolder } from '../helpers/project/source-files.ts'
+import { projectFolder, sourceFiles } from '../helpers/project/source-files.ts'
 
 let out: string
 let manual: string
@@ -38,6 +38,25 @@ function isBroken(link: string): boolean {
 
 it('has the section that each finding and failure links to', () => {
   expect([...findingIds.map(linkToFinding), ...Object.values(failureLinks)].filter(isBroken)).toEqual([])
+})
+
+it('has every page that the app tells users to open with "help manual"', () => {
+  const topics = sourceFiles(['broker-core', 'src-main', 'src-renderer', 'packaging'], /\.(ts|tsx|mjs)$/).flatMap(({ text }) =>
+    [...text.matchAll(/help manual ([a-z-]+)/g)].map(([, topic]) => `topics/${topic}.html`),
+  )
+  expect(topics).not.toEqual([])
+  expect(topics.filter(isBroken)).toEqual([])
+})
+
+// These are spelled out, because they stay in logs and tickets after the source has stopped printing them.
+it.each([
+  ['older-tutorials', 'getting-started'],
+  ['troubleshooting', 'getting-started'],
+  ['image', 'guides'],
+  ['connections', 'guides'],
+  ['moving-data', 'guides'],
+])('still opens "help manual %s", which a release prints, in %s', (topic, folder) => {
+  expect(pages.get(`topics/${topic}.html`)).toContain(`url=../${folder}/${topic}.html"`)
 })
 
 it('has no broken link, and loads nothing from the network', () => {

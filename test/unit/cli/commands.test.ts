@@ -7,7 +7,6 @@ import { parseArguments } from '../../../src-main/cli/shell/options.ts'
 import { ownCommands } from '../../../src-main/setup/flags.mjs'
 import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { runCli } from '../../helpers/app/run-cli.ts'
-import { generateCommandReference } from './command-reference.ts'
 
 const referenceFolder = join(projectFolder, 'docs', 'reference')
 
@@ -45,10 +44,6 @@ it.each([
   [['help', 'man'], 'manual'],
 ])('completes %j', async (words, candidate) => {
   expect((await runCli(['completion', 'candidates', ...words])).stdout).toBe(`${candidate}\n`)
-})
-
-it('the reference is current (to rewrite it: npx vitest run --project unit cli/commands --update)', async () => {
-  await expect(generateCommandReference()).toMatchFileSnapshot(join(referenceFolder, 'command-line.md'))
 })
 
 it("the manual names each of Kafka's commands", () => {
