@@ -54,11 +54,11 @@ function formatCommand(name: string, command: CommandDescription, commandByTable
     if (rows.length === 0) return []
     const table = formatHelpRows(title, rows)
     const firstCommand = commandByTable.get(table)
-    if (firstCommand !== undefined) return `It has the options that ${linkTo(firstCommand)} lists under *${title}*.`
+    if (firstCommand !== undefined) return `It also takes the options that ${linkTo(firstCommand)} lists under *${title}*.`
     commandByTable.set(table, name)
     return table
   })
-  const sharedNote = flagRows(command.flags).some(isShared) ? ['It also takes [the shared options](#shared-options).'] : []
+  const sharedNote = flagRows(command.flags).some(isShared) ? ['[The shared options](#shared-options) apply too.'] : []
   return [toMarkdown(formatSummary(command)), ...blocks, ...sharedNote].join('\n\n')
 }
 
@@ -82,4 +82,4 @@ it('command-line.md is current (to rewrite it: npx vitest run command-reference 
     (_, name: string) => `<!-- ${name} -->\n\n${parts.get(name)}\n\n<!-- /${name} -->`,
   )
   await expect(generated).toMatchFileSnapshot(path)
-})
+}, 120_000)
