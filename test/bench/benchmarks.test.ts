@@ -1,41 +1,26 @@
-// Runs every benchmark at a tiny scale, and compares the shape of its table with the manual's. Speed is never asserted.
+// Runs every benchmark at a tiny scale, and checks that it prints the manual's rows and its unpublished ones. Speed is never asserted.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { benchmarks } from './benchmark-list.mjs'
+import { unpublishedRows } from './unpublished-rows.mjs'
 
 /** Cells by their row's label and their column. A cell without a figure is `NaN`. */
 type Rows = ReadonlyMap<string, ReadonlyMap<string, number>>
 
 interface SpecialCase {
   readonly args?: readonly string[]
-  /** The labels, if the manual has no table to take them from. */
-  readonly rows?: readonly string[]
-  /** Rows of the manual that a tiny run does not produce. */
+  /** Unpublished rows that a tiny run does not produce. */
   readonly fullSizeRows?: readonly string[]
   /** Lower bounds for figures that do not depend on speed. */
   readonly minimums?: Readonly<Record<string, number>>
 }
 
 const specialCases: Readonly<Record<string, SpecialCase>> = {
-  scale: {
-    // `--scale` does not shorten the stay on the Overview.
-    args: ['--minutes', '0.1'],
-    rows: [
-      'topic names, s',
-      'first page, s',
-      'every lag, s',
-      'longest block, ms',
-      'Overview, % CPU',
-      '… kB/s',
-      '… MB',
-      '30 groups, polls/s',
-      '… requests/s',
-      '… their kB/s',
-    ],
-  },
+  // `--scale` does not shorten the stay on the Overview.
+  scale: { args: ['--minutes', '0.1'] },
   // A short scan adds no workers.
   scan: {
     fullSizeRows: [
@@ -49,18 +34,21 @@ const specialCases: Readonly<Record<string, SpecialCase>> = {
 
 const manual = readFileSync(join(import.meta.dirname, '../../docs/reference/performance.md'), 'utf8')
 
-it.for(Object.entries(benchmarks))('%s produces its rows', async ([name, { options, skipReason }], context) => {
+it.for(Object.entries(benchmarks))('%s produces its rows', async ([name, { options, publishedParts, skipReason }], context) => {
   if (skipReason !== undefined) context.skip(`${skipReason}; run it with \`npm run bench -- ${name}\``)
-  const { args = [], rows, fullSizeRows = [], minimums = {} } = specialCases[name] ?? {}
-  const documented = rows ? new Map(rows.map(label => [label, new Map([['Brokerbench', 0]])])) : readDocumentedRows(name)
-  expect(documented.size, 'rows in the manual').toBeGreaterThan(0)
+  const { args = [], fullSizeRows = [], minimums = {} } = specialCases[name] ?? {}
+  const documented = readDocumentedRows(name)
+  const unpublished = unpublishedRows[name] ?? []
+  expect(documented.size > 0, 'has rows in the manual').toBe(publishedParts !== undefined)
 
   // With the same sides as `--write`.
   const sides = options?.includes('vs-kafka') ? ['--vs-kafka'] : []
   const measured = parseTable(await runBenchmark([name, '--scale', '0.01', ...sides, ...args]))
 
-  const labels = [...documented.keys()].filter(label => measured.has(label) || !fullSizeRows.includes(label))
-  expect([...measured.keys()]).toEqual(labels)
+  const labels = [...documented.keys()]
+  expect([...measured.keys()].filter(label => !unpublished.includes(label))).toEqual(labels)
+  const missingRows = unpublished.filter(label => !measured.has(label) && !fullSizeRows.includes(label))
+  expect(missingRows, 'unpublished rows that were not printed').toEqual([])
   const missingCells = labels.flatMap(label =>
     [...(documented.get(label) ?? [])]
       .filter(([column, figure]) => Number.isFinite(figure) && !Number.isFinite(measured.get(label)?.get(column)))

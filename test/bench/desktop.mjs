@@ -58,10 +58,10 @@ async function starts(run, { startOurs, startBlank }) {
     const blank = await leaveIdle(await startBlank(folder), run.scale(idleAfterMs.blank))
     const ours = await leaveIdle(await startOurs(folder), run.scale(idleAfterMs.ours))
     return {
-      'from the click to the window, s': ours.window.ms / 1_000,
-      '… the first time': first.window.ms / 1_000,
-      'idle memory with mapped files, MB': ours.memory.totalMb,
-      '… private memory beyond a blank Electron app': ours.memory.privateMb - blank.memory.privateMb,
+      'launch until the window appears, s': ours.window.ms / 1_000,
+      'first launch until the window appears, s': first.window.ms / 1_000,
+      'idle memory, including mapped files, MB': ours.memory.totalMb,
+      'idle private memory beyond a blank Electron app, MB': ours.memory.privateMb - blank.memory.privateMb,
     }
   })
   return findMedians(rounds)

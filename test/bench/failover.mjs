@@ -16,9 +16,9 @@ async function leaders(run, cluster) {
     const killed = await measureLeaderLoss(run, cluster, admin, 'SIGKILL')
     const stopped = await measureLeaderLoss(run, cluster, admin, 'SIGTERM')
     return {
-      'longest pause in producing when the leader is killed, ms': killed.pauseMs,
-      '… when it stops cleanly': stopped.pauseMs,
-      'in sync again after a kill, ms': killed.recoveryMs,
+      'producer’s pause when the leader is killed, ms': killed.pauseMs,
+      'producer’s pause when the leader stops cleanly, ms': stopped.pauseMs,
+      'restart a killed broker until it is in sync, ms': killed.recoveryMs,
     }
   })
 }

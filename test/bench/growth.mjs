@@ -14,7 +14,7 @@ async function empty(run) {
   const cluster = await run.startCluster()
   const { cpuPercent, residentMb } = await measureIdle(run, cluster)
   await cluster.stop()
-  return { 'empty and idle, % of a core': cpuPercent, '… memory, MB': residentMb }
+  return { 'CPU of an empty, idle cluster, % of a core': cpuPercent, 'memory of an empty cluster, MB': residentMb }
 }
 
 async function topics(run) {
@@ -38,7 +38,7 @@ async function topics(run) {
   const { residentMb } = await measureIdle(run, second, 0)
   return {
     'create 10,000 topics, s': createMs / 1_000,
-    '… start again, s': startMs / 1_000,
-    '… memory with them, MB': residentMb,
+    'start with 10,000 topics, s': startMs / 1_000,
+    'memory with 10,000 topics, MB': residentMb,
   }
 }

@@ -27,7 +27,10 @@ async function fixtures(run, classPath) {
   const runFixture = className => {
     const output = execFileSync('java', ['-cp', classPath, 'Fixtures', className], { env, encoding: 'utf8', stdio: 'pipe' })
     const readSeconds = round => Number(new RegExp(`^${round} class: cluster ready\\t(.*)$`, 'm').exec(output)[1]) / 1_000
-    return { 'until the first test class has its cluster, s': readSeconds('first'), '… the second': readSeconds('second') }
+    return {
+      'cluster for the first test class, s': readSeconds('first'),
+      'cluster for the second test class, s': readSeconds('second'),
+    }
   }
   // The first run unpacks the runtime.
   runFixture('Ours')

@@ -7,7 +7,7 @@ import { chromium } from 'playwright-core'
 import { median } from '../helpers/benchmarks/measure.mjs'
 
 export { prepare } from './desktop.mjs'
-export const caption = 'shows the sample shop in *Live*.'
+export const caption = 'shows the sample shop in *Live*, and measures private memory beyond a blank Electron app.'
 export const parts = { shop }
 
 const minuteMs = 60_000
@@ -29,8 +29,8 @@ async function shop(run, { startOurs, startBlank }) {
   const medianBefore = minute => median(added.slice(Math.max(0, minute - 9), minute + 1))
   if (!((await withPage(app, readReceived)) > 0)) throw new Error('Live received no records')
   return {
-    'that private memory after half an hour, MB': medianBefore(Math.floor(minutes / 2)),
-    '… after an hour': medianBefore(minutes),
+    'memory after half an hour, MB': medianBefore(Math.floor(minutes / 2)),
+    'memory after an hour, MB': medianBefore(minutes),
   }
 }
 

@@ -10,7 +10,7 @@ import { openSlowLink } from './slow-link.mjs'
 import { openBrowser, withPage } from './ui/browser.mjs'
 
 export const caption =
-  'follows an order through 291 topics with 950 MB, at 50 ms and 50 Mbit/s. Three topics hold 95% of the data, and one topic is denied.'
+  'searches 291 topics with 950 MB for an order’s id, over a link with 50 ms and 50 Mbit/s. Three topics hold 95% of the data, and one is denied. *MB* is the download.'
 export const parts = { ui: searchInUi, mcp: searchThroughMcp }
 
 const connectionName = 'remote'
@@ -80,15 +80,22 @@ async function searchInUi(run, { app, link, orders, connection }) {
   for (const { id, age, topics } of orders)
     await withConnectedPage(async page => {
       const start = () => navigate(page, `messages/all/query/${id}`)
-      table[`… its first match, ${age}`] = await measure(page, `the UI, an id of ${age}`, topics, start)
+      table[`first match of an order from ${age} ago`] = await measure(
+        page,
+        `all matches of an order from ${age} ago`,
+        topics,
+        start,
+      )
       if (age !== '3 hours') return
       const field = page.getByRole('main').getByRole('combobox').filter({ visible: true }).first()
       await field.fill(`${id} status:FAILED`)
-      await measure(page, '… then refined with `status:FAILED`', [failedTopic], () => field.press('Enter'))
+      await measure(page, 'a finished search, refined with `status:FAILED`', [failedTopic], () => field.press('Enter'))
     })
   const { id, timeMs, topics } = orders.at(-1)
   const route = `messages/all/start/between/from/${timeMs - 3 * minuteMs}/until/${timeMs + 3 * minuteMs}/query/${id}`
-  await withConnectedPage(page => measure(page, 'the UI, six minutes two days ago', topics, () => navigate(page, route)))
+  await withConnectedPage(page =>
+    measure(page, 'all matches in a six-minute range 2 days ago', topics, () => navigate(page, route)),
+  )
   return table
 }
 
@@ -99,7 +106,7 @@ async function searchThroughMcp(run, { home, link, orders }) {
   run.defer(() => client.close())
   const table = {}
   for (const { id, age, topics } of orders) {
-    const label = `MCP, an id of ${age}`
+    const label = `MCP, an order from ${age} ago`
     const readMeter = startMeter(link)
     const request = { name: 'read_records', arguments: { topicPattern: '.*', query: id } }
     const { content, isError } = await client.callTool(request, { timeout: searchTimeoutMs })

@@ -1,6 +1,7 @@
 // `npm run bench -- NAME… [options]` measures the tables of docs/reference/performance.md. A benchmark is a module that exports
 // `prepare`, which starts what is measured, `parts`, each of which returns rows of its table, and `caption`, which continues the
 // sentence that starts with its command. `--write` puts them between `<!-- NAME -->` and `<!-- /NAME -->`. See benchmark.d.ts.
+// The manual shows only a benchmark's `publishedParts` (benchmark-list.mjs), without the rows in unpublished-rows.mjs.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -20,7 +21,9 @@ const commonOptions = ['only', 'scale', 'write']
 const optionTable = {
   only: { value: 'PARTS', about: 'measure only these parts, separated by commas', parse: text => text.split(',') },
   scale: { ...positiveNumber, value: 'FACTOR', about: 'multiply sizes and durations; 0.01 shows that a benchmark works' },
-  write: { about: 'rewrite the table in the manual, if the machine was idle; implies --vs-kafka' },
+  write: {
+    about: 'measure the published parts and rewrite their table in the manual, if the machine was idle; implies --vs-kafka',
+  },
   'vs-kafka': { about: 'then measure Apache Kafka' },
   'vs-release': { ...builtRelease, about: 'then measure the release that is built in DIR' },
   minutes: { ...positiveNumber, value: 'N', about: 'stay on the Overview this long, whatever the scale; 30 by default' },
@@ -64,11 +67,13 @@ function parseOptions(names, args) {
   return values
 }
 
-/** The page shows whole benchmarks at their full size, beside Kafka if they can measure it. */
+/** The page shows the published parts at their full size, beside Kafka if they can measure it. */
 function addPageOptions(name, options) {
   const other = Object.keys(options).find(option => option !== 'write' && option !== 'vs-kafka')
   if (other !== undefined) throw new Error(`--write cannot be combined with --${other}`)
-  return { ...options, 'vs-kafka': benchmarks[name].options?.includes('vs-kafka') }
+  const { publishedParts, options: ownOptions } = benchmarks[name]
+  if (publishedParts === undefined) throw new Error(`${name} has no table in the manual, so it cannot be used with --write`)
+  return { ...options, only: publishedParts, 'vs-kafka': ownOptions?.includes('vs-kafka') }
 }
 
 function readBenchmark(name, args) {
@@ -76,7 +81,7 @@ function readBenchmark(name, args) {
   const names = [...commonOptions, ...(benchmarks[name].options ?? [])]
   try {
     const options = parseOptions(names, args)
-    return { name, file: benchmarks[name].file, options: options.write ? addPageOptions(name, options) : options }
+    return { ...benchmarks[name], name, options: options.write ? addPageOptions(name, options) : options }
   } catch (error) {
     return fail(`${error.message}\nOptions of ${name}: ${names.map(formatOption).join(', ')}`)
   }

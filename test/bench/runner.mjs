@@ -8,6 +8,7 @@ import { buildTool } from '../helpers/project/build-tool.mjs'
 import { startKafka, startOurs, startOurProcesses } from '../helpers/benchmarks/cluster.mjs'
 import { idleLimitPercent, watchOtherLoad } from '../helpers/benchmarks/other-load.mjs'
 import { formatTable, replaceSection } from '../helpers/benchmarks/tables.mjs'
+import { unpublishedRows } from './unpublished-rows.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
 const page = 'docs/reference/performance.md'
@@ -34,11 +35,19 @@ function interrupt() {
   void cleanUp().then(() => process.exit(130))
 }
 
-async function runBenchmark({ name, file, options }, scratch) {
+async function runBenchmark({ name, file, publishedParts = [], options }, scratch) {
   const { caption = '', prepare, parts } = await importModule(join(import.meta.dirname, file), scratch)
-  const unknown = options.only?.find(part => !Object.hasOwn(parts, part))
+  const unknown = [...publishedParts, ...(options.only ?? [])].find(part => !Object.hasOwn(parts, part))
   if (unknown !== undefined) fail(`There is no part "${unknown}". The parts are: ${Object.keys(parts).join(', ')}`)
   const selected = Object.entries(parts).filter(([part]) => options.only?.includes(part) ?? true)
+  // Otherwise `--write` would silently drop a row from the manual, or run a part for nothing.
+  const checkPart = (part, rows) => {
+    const published = Object.keys(rows).find(label => !unpublishedRows[name]?.includes(label))
+    if (published === undefined && publishedParts.includes(part))
+      throw new Error(`"${part}" is in the publishedParts of ${name}, but has no published row`)
+    if (published !== undefined && !publishedParts.includes(part))
+      throw new Error(`Add "${part}" to the publishedParts of ${name}, or "${published}" to its unpublishedRows`)
+  }
   const failuresBefore = failureCount
   const startMs = performance.now()
   const otherLoad = watchOtherLoad()
@@ -46,20 +55,22 @@ async function runBenchmark({ name, file, options }, scratch) {
   for (const side of listSides(options)) {
     if (isInterrupted) return
     const run = createRun(side, options, scratch)
-    sides.set(side.name, (await measureSide(`${name} on ${side.name}`, prepare, selected, run).catch(reportFailure)) ?? {})
+    const figures = await measureSide(`${name} on ${side.name}`, prepare, selected, run, checkPart).catch(reportFailure)
+    sides.set(side.name, figures ?? {})
     await cleanUp()
   }
   if (options['vs-release']) sides.set('ratio', divideFigures(...sides.values()))
   const peak = otherLoad.stop()
   const command = `npm run bench -- ${name}${options['vs-kafka'] ? ' --vs-kafka' : ''}`
-  const section = `${`\`${command}\` ${caption}`.trim()}\n\n${formatTable(sides)}`
+  const introduction = `\`${command}\` ${caption}`.trim()
   const load = `other programs used up to ${Math.round(peak.percent)}% of a core`
-  say(`\n${section}\n\nThis took ${Math.round((performance.now() - startMs) / 1_000)} s, and ${load}.`)
+  say(`\n${introduction}\n\n${formatTable(sides)}`)
+  say(`\nThis took ${Math.round((performance.now() - startMs) / 1_000)} s, and ${load}.`)
   if (!options.write) return
   if (isInterrupted || failureCount > failuresBefore) reportFailure(`Not written: ${name} did not complete.`)
   else if (peak.percent > idleLimitPercent)
     reportFailure(`Not written: the machine was not idle. Stop ${peak.program}, and retry.`)
-  else writeSection(name, section)
+  else writeSection(name, `${introduction}\n\n${formatTable(sides, unpublishedRows[name])}`)
 }
 
 /** Rows with several columns get no ratio. */
@@ -95,13 +106,15 @@ function createRun({ isKafka, checkout }, options, scratch) {
 }
 
 /** A part that fails is reported, and the others still run. */
-async function measureSide(title, prepare, parts, run) {
+async function measureSide(title, prepare, parts, run, checkPart) {
   const subject = await prepare?.(run)
   const figures = {}
   for (const [name, measure] of parts) {
     say(`Measuring ${title}: ${name} …`)
     try {
-      Object.assign(figures, await measure(run, subject))
+      const rows = await measure(run, subject)
+      Object.assign(figures, rows)
+      checkPart(name, rows)
     } catch (error) {
       reportFailure(error)
     }

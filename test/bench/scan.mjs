@@ -30,7 +30,7 @@ const reportUsage = `data:text/javascript,let threads = 0;
   process.on("worker", () => (threads += 1));
   process.on("exit", () => console.error(JSON.stringify({ ...process.resourceUsage(), threads })))`
 
-export const caption = 'reads a million orders in six partitions with lz4. *Times kcat* compares on the same topic.'
+export const caption = 'reads a million orders in six partitions with lz4. A command’s time includes its start.'
 export const parts = {
   table: measureTable,
   print: measurePrinting,
@@ -153,16 +153,14 @@ async function measureTable(run, cluster) {
   for (const format of formats) {
     const topic = await fillOrderTopic(run, cluster, format)
     // The first read warms the brokers up.
-    if (format === 'JSON')
-      table['`kcat -C -e`, without decoding, s'] = {
-        JSON: Math.min(await timeKcat(cluster, topic), await timeKcat(cluster, topic)),
-      }
+    const kcatSeconds = Math.min(await timeKcat(cluster, topic), await timeKcat(cluster, topic))
+    setCell(table, '`kcat -C -e`, without decoding, s', format, kcatSeconds)
     for (const [label, args] of Object.entries(commands)) {
       const { seconds, firstSeconds, lines } = await timeCommand(run, cluster, topic, args)
       if (lines !== (lineCounts.get(label) ?? lines)) throw new Error(`${label} has another result in ${format}`)
       lineCounts.set(label, lines)
       setCell(table, `${label}, s`, format, seconds)
-      if (args.includes(query)) setCell(table, 'first result of that query, s', format, firstSeconds)
+      if (args.includes(query)) setCell(table, `first match of \`${query}\`, s`, format, firstSeconds)
     }
   }
   return table
@@ -174,7 +172,7 @@ async function measurePrinting(run, cluster) {
     const { seconds } = await timeCommand(run, cluster, await fillOrderTopic(run, cluster, format), browse(), {
       keepsOutput: false,
     })
-    setCell(table, 'printing all records, s', format, seconds)
+    setCell(table, '`browse`, printing all records, s', format, seconds)
   }
   return table
 }
@@ -183,16 +181,16 @@ async function measureUi(run, cluster) {
   const table = {}
   const scan = words => ['records.scan', { start: { kind: 'oldest' }, hitsMax: 100_000, filter: { kind: 'query', text: words } }]
   const calls = {
-    'text search': scan('needle'),
-    query: scan(query),
-    statistics: ['records.stats', { field: 'total', by: 'customer.city' }],
+    'search for `needle`': scan('needle'),
+    [`search for \`${query}\``]: scan(query),
+    'statistics of `total` by city': ['records.stats', { field: 'total', by: 'customer.city' }],
   }
   for (const format of formats) {
     const topic = await fillOrderTopic(run, cluster, format)
     for (const [label, [name, input]] of Object.entries(calls))
       setCell(
         table,
-        `the UI’s ${label}, s`,
+        `${label} in the UI, s`,
         format,
         (await timeMs(() => callStream(cluster.workbench, name, { topic, ...input }))) / 1_000,
       )

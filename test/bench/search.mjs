@@ -6,7 +6,7 @@ import { shownAfter } from './ui/browser.mjs'
 
 const tabsSavedWithinMs = 1_500
 
-export const caption = 'uses the UI, on 2,000,000 JSON orders.'
+export const caption = 'opens a topic of 2,000,000 JSON orders in Chromium.'
 export const prepare = prepareApp
 export const parts = {
   seek: (run, subject) => onTopic(subject, largeTopic, page => seek(run, page, subject.records)),
@@ -67,7 +67,7 @@ async function seek(run, page, { count, findTimestamp }) {
       box.press('Enter'),
     )
   })
-  return { 'newest 200 records, ms': median(newest), 'jump to a time, ms': median(byTime) }
+  return { 'show the newest 200 records, ms': median(newest), 'jump to a time, ms': median(byTime) }
 }
 
 async function filter(run, subject) {

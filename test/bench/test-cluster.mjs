@@ -17,15 +17,15 @@ const program = `
   for (const round of ['first', 'second', 'third']) {
     const producer = new Producer(settings)
     await producer.send({ topic: 'orders', value: round })
-    if (round === 'first') note('from the import to the first acknowledged record, ms', start)
+    if (round === 'first') note('from the import to the first produced record, ms', start)
     const consumer = new Consumer({ ...settings, 'group.id': 'billing', 'auto.offset.reset': 'earliest' })
     consumer.subscribe(['orders'])
     while ((await consumer.poll(100)).length === 0);
-    if (round === 'first') note('… to the first record of a consumer group', start)
+    if (round === 'first') note('from the import to a group’s first consumed record, ms', start)
     await Promise.all([producer.close(), consumer.close()])
     const beforeReset = performance.now()
     await cluster.reset()
-    note(round === 'first' ? 'the first reset, ms' : '… later ones', beforeReset)
+    note(round === 'first' ? 'first reset, ms' : 'later reset, ms', beforeReset)
   }
   await cluster.stop()
   console.log(JSON.stringify(figures))`

@@ -12,11 +12,11 @@ const recordsPerRound = 300_000
 const rounds = 3
 /** The leader decompresses every batch to validate its records. */
 const workloads = [
-  { label: 'produce JSON in batches, records/s', topic: 'plain' },
-  { label: '… with lz4', topic: 'lz4', codec: 'lz4' },
-  { label: '… with zstd', topic: 'zstd', codec: 'zstd' },
-  { label: '… Avro with lz4', topic: 'avro', codec: 'lz4', format: 'Avro' },
-  { label: '… Protobuf with lz4', topic: 'protobuf', codec: 'lz4', format: 'Protobuf' },
+  { label: 'produce uncompressed JSON, records/s', topic: 'plain' },
+  { label: 'produce JSON with lz4, records/s', topic: 'lz4', codec: 'lz4' },
+  { label: 'produce JSON with zstd, records/s', topic: 'zstd', codec: 'zstd' },
+  { label: 'produce Avro with lz4, records/s', topic: 'avro', codec: 'lz4', format: 'Avro' },
+  { label: 'produce Protobuf with lz4, records/s', topic: 'protobuf', codec: 'lz4', format: 'Protobuf' },
 ]
 /** Between the two limits, the warm-up ends when the JIT compilers have become quiet. V8 needs only seconds. */
 const warmUpLimits = { kafka: { minMs: 60_000, maxMs: 100_000 }, ours: { minMs: 20_000, maxMs: 20_000 } }
@@ -58,7 +58,7 @@ async function warmUp(run, cluster) {
 
 async function latency(run, cluster) {
   const { p50Ms, p99Ms } = await measureLatency(run, cluster, 'single', run.scale(10_000))
-  return { 'acknowledgement at 1,000 single records/s, p50, ms': p50Ms, '… p99': p99Ms }
+  return { 'median acknowledgement at 1,000 records/s, ms': p50Ms, 'p99 acknowledgement at 1,000 records/s, ms': p99Ms }
 }
 
 async function produce(run, cluster) {

@@ -8,7 +8,7 @@ import { createOrder } from './orders.mjs'
 const ordersPerTopic = 400
 const topics = { kind: 'pattern', pattern: 'small-.*' }
 
-export const caption = 'makes the UI’s calls on 200,000 JSON orders: in 500 topics with one partition, and in one topic with six.'
+export const caption = 'searches 200,000 JSON orders, in 500 topics with one partition or in one topic with six.'
 export const parts = {
   search: (_, cluster) => measureSearch(cluster),
   live: measureLive,

@@ -6,7 +6,7 @@ import { fillOrders } from './orders.mjs'
 import { isKeyShown, largeTopic, openTopic, prepareApp } from './ui/app.mjs'
 import { measureFrameRate, shownAfter, withPage } from './ui/browser.mjs'
 
-export const caption = 'uses 2,000,000 JSON orders, 10,000 topics and 2,000 groups.'
+export const caption = 'uses the UI in Chromium.'
 export const prepare = prepareApp
 // `lists` runs last, so that the other parts are measured with few topics.
 export const parts = { export: exportTopic, live, tabs, lists }
@@ -49,7 +49,7 @@ async function live(run, { app, fill, withTopic }) {
     const skipped = /([\d,]+) records? arrived too fast/.exec(await page.locator('body').innerText())?.[1] ?? '0'
     return {
       '*Live* at 50,000 records/s, frames/s': frameRate,
-      '… records counted but skipped, %': (100 * Number(skipped.replaceAll(',', ''))) / sent,
+      'records that *Live* skips at 50,000 records/s, %': (100 * Number(skipped.replaceAll(',', ''))) / sent,
     }
   })
 }
@@ -68,7 +68,7 @@ async function tabs(run, { app, browser }) {
       const activate = () => page.locator('nav[aria-label="Open tabs"]').getByTitle(topic, { exact: true }).first().click()
       return shownAfter(page, { from: 'click', condition: isKeyShown, argument: topic }, activate)
     })
-    return { 'switch between 15 tabs, median, ms': median(timesMs), '… slowest': Math.max(...timesMs) }
+    return { 'median switch between 15 tabs, ms': median(timesMs), 'slowest switch between 15 tabs, ms': Math.max(...timesMs) }
   })
 }
 
@@ -83,8 +83,8 @@ async function lists(run, { app, browser, fill }) {
       .first()
       .waitFor()
     return {
-      'open Topics, ms': await open(page, 'Topics'),
-      'open Groups, ms': await open(page, 'Groups'),
+      'list 10,000 topics, ms': await open(page, 'Topics'),
+      'list 2,000 groups, ms': await open(page, 'Groups'),
     }
   })
 }

@@ -14,6 +14,14 @@ it('lets a row name its own columns', () => {
   expect(format({ Ours: { scan: { JSON: 1, Avro: 2 } } })).toEqual(['| | JSON | Avro |', '|---|---|---|', '| scan | 1 | 2 |'])
 })
 
+it('omits unpublished rows on every side, and the columns that only they have', () => {
+  const sides = new Map<string, Table>([
+    ['Ours', { p50: 1, p99: 2, scan: { Avro: 3 } }],
+    ['Kafka', { p50: 4, p99: 5 }],
+  ])
+  expect(formatTable(sides, ['p99', 'scan']).split('\n')).toEqual(['| | Ours | Kafka |', '|---|---|---|', '| p50 | 1 | 4 |'])
+})
+
 it('rejects a failed measurement', () => {
   expect(() => format({ Ours: { scan: Number.NaN } })).toThrow('"scan" is NaN')
 })

@@ -29,14 +29,14 @@ export async function measureActions(run, { startUnpackaged }) {
   if (connection !== undefined) await page.evaluate(id => void (location.hash = `#/${id}/overview`), connection)
   await wait(run.scale(4_000))
   return {
-    'first launch to running brokers, ms': median(launchTimesMs),
+    'first launch until the brokers are running, ms': median(launchTimesMs),
     'open the first topic, ms': await openTopic(page),
     'open the first record, ms': await openRecord(page),
     'select the next record, CPU time of the page, ms': await selectNext(run, app, page),
     ...(await typeQuery(run, page)),
     'follow an order through all topics, ms': await followOrder(page, formatOrderId(size.orderCount >> 4)),
-    'idle, all processes, % of a core': await measureIdle(run, app),
-    '*Live* at 20 records/s, % of a core': await measureLive(run, app, page, cluster),
+    'idle CPU, % of a core': await measureIdle(run, app),
+    'CPU with *Live* at 20 records/s, % of a core': await measureLive(run, app, page, cluster),
   }
 }
 
@@ -145,9 +145,9 @@ async function typeQuery(run, page) {
   await devtools.detach()
   const timesMs = await page.evaluate(() => globalThis.benchKeyTimesMs)
   return {
-    'type a query, from key to frame, median, ms': median(timesMs),
-    '… slowest': Math.max(...timesMs),
-    '… script time per key': scriptMs / text.length,
+    'median keystroke in the search box, ms': median(timesMs),
+    'slowest keystroke in the search box, ms': Math.max(...timesMs),
+    'script time per keystroke, ms': scriptMs / text.length,
   }
 }
 

@@ -5,8 +5,9 @@
 /**
  * A plain number goes in the column of its side. A row can name its own columns instead.
  * @param {ReadonlyMap<string, Table>} sides Our figures come first.
+ * @param {readonly string[]} [omittedRows] The labels of rows to leave out.
  */
-export function formatTable(sides) {
+export function formatTable(sides, omittedRows = []) {
   const [ourName] = sides.keys()
   const rows = new Map()
   for (const [side, figures] of sides)
@@ -15,6 +16,7 @@ export function formatTable(sides) {
       const cells = typeof row === 'object' ? Object.fromEntries(Object.entries(row).map(nameCell)) : { [side]: row }
       rows.set(label, { ...rows.get(label), ...cells })
     }
+  for (const label of omittedRows) rows.delete(label)
   const columns = [...new Set([...rows.values()].flatMap(Object.keys))]
   const formatRow = ([label, cells]) => {
     const texts = columns.map(column => (column in cells ? formatNumber(cells[column], label) : '–'))
