@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { benchmarks } from '../bench/benchmark-list.mjs'
 import { projectFolder } from '../helpers/project/source-files.ts'
 
 const readText = (path: string) => readFileSync(join(projectFolder, path), 'utf8')
@@ -17,11 +16,12 @@ it('http-api.md names exactly the calls of the OpenAPI file', () => {
 
 it('performance.md names only benchmarks that exist', () => {
   const named = findAll(readText('docs/reference/performance.md'), /npm run bench -- ([a-z-]+)/g)
-  expect(Object.keys(benchmarks)).toEqual(expect.arrayContaining(named))
+  const benchmarks = findAll(readText('test/bench/benchmark-list.mjs'), /^ {2}'?([\w-]+)'?: \{\s+file:/gm)
+  expect(benchmarks).toEqual(expect.arrayContaining(named))
 })
 
 it('performance.md has a marked section for every benchmark with published parts, and for no other', () => {
-  const published = Object.keys(benchmarks).filter(name => benchmarks[name]?.publishedParts !== undefined)
+  const published = findAll(readText('test/bench/benchmark-list.mjs'), /^ {2}'?([\w-]+)'?: \{[^}]*publishedParts:/gm)
   const marked = findAll(readText('docs/reference/performance.md'), /^<!-- ([a-z-]+) -->\n[^]*?^<!-- \/\1 -->$/gm)
-  expect(marked).toEqual(published.sort())
+  expect(marked).toEqual(published)
 })
