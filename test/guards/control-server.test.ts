@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events'
 import { cpSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join, relative } from 'node:path'
@@ -9,6 +10,7 @@ import { createDispatcher } from '../../src-main/base/calls/dispatcher.ts'
 import type { Handlers } from '../../src-main/base/calls/handlers.ts'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { bindServer } from '../../broker-core/kafka/env/node/network/listen.ts'
+import { readRunningFile, sendControlMessage } from '../../src-main/cli/connection/control-client.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
@@ -53,6 +55,24 @@ describe('the control socket', () => {
     expect(await send(JSON.stringify({ token, request, padding }))).toContain('"answer":[]')
     expect(await send(JSON.stringify({ token, request }))).toContain('"answer":[]')
     if (process.platform !== 'win32') expect(statSync(path).mode & 0o077).toBe(0)
+  })
+
+  it('adds one listener to the signal of many requests, and removes it when they end', async () => {
+    const { folder } = await startServer()
+    const endpoint = { folder, file: readRunningFile(folder), advice: '' }
+    const controller = new AbortController()
+    const { signal } = controller
+    const ping = () => sendControlMessage(endpoint, { question: { name: 'ping' } }, { signal })
+
+    const responses = Array.from({ length: 12 }, ping)
+    expect(getEventListeners(signal, 'abort')).toHaveLength(1)
+    await Promise.all(responses)
+    await expect.poll(() => getEventListeners(signal, 'abort')).toEqual([])
+
+    const cancelled = ping()
+    controller.abort()
+    await expect(cancelled).rejects.toThrow('stopped')
+    await expect(ping()).rejects.toThrow('stopped')
   })
 
   it.each([

@@ -1,6 +1,5 @@
 // Gives `doctor` and MCP the contract's operations on the command's cluster. The running app serves them if it can, because it has the
 // cluster's history and the keychain. Otherwise the command's own process does.
-import { setMaxListeners } from 'node:events'
 import type { ControlRequest } from '../../api/control/control-protocol.ts'
 import { bridgeTo } from '../../base/calls/handlers.ts'
 import { openedConnection } from '../../connections/connections.ts'
@@ -80,8 +79,6 @@ export function createCommandWorkbench(context: ClusterContext, transports: Tran
   })
 
   async function open(signal: AbortSignal): Promise<ClusterApi> {
-    // Each request to the app adds a listener.
-    setMaxListeners(0, signal)
     const isFirstRequest = findCluster.started() === undefined
     const cluster = await findCluster()
     if (!isFirstRequest) await cluster.findApps()

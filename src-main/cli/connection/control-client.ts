@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { basename, join } from 'node:path'
+import { onCancel } from '../../../broker-core/client/cancel.ts'
 import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { readDirectoryIdentity } from '../../api/control/directory-identity.ts'
 import { loopback } from '../../base/process/listen-on-loopback.ts'
@@ -66,7 +67,8 @@ export async function sendControlMessage(
   // The server compares this with its own data directory, and rejects requests that come from a copy of that directory.
   const directoryIdentity = readDirectoryIdentity(folder)
   if (directoryIdentity === undefined || isCopiedDirectory(folder, file)) throw notRunningFailure(folder, advice)
-  const socket = connect({ host: loopback, port: file.port, signal })
+  const socket = connect({ host: loopback, port: file.port })
+  closeOnAbort(socket, signal)
   closeIfNobodyListens(socket, file.port)
   socket.write(`${JSON.stringify({ token: file.token, directory: directoryIdentity, ...message })}\n`)
   for await (const line of readLines(socket)) {
@@ -83,6 +85,13 @@ export async function sendControlMessage(
   const hasTimedOut = signal.aborted
   if (hasTimedOut) throw new CommandFailure(`the cluster in ${folder} did not respond within ${timeoutMs / 1_000} s`)
   throw notRunningFailure(folder, advice)
+}
+
+/** The `signal` option of `connect` would keep a listener, and with it the closed socket, for as long as the signal lives. */
+function closeOnAbort(socket: Socket, signal: AbortSignal): void {
+  const close = () => void socket.destroy()
+  if (signal.aborted) close()
+  else socket.once('close', onCancel(signal, close))
 }
 
 const unansweredMs = 200

@@ -1,5 +1,4 @@
 // Gets the diagnoses that `lag` prints: from an app that is sampling the cluster, or else from the sampler that `doctor` and MCP would use.
-import { setMaxListeners } from 'node:events'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
@@ -40,8 +39,6 @@ export async function diagnoseGroups(
   sources: DiagnosisSources,
 ): Promise<ReadonlyMap<string, GroupDiagnosis>> {
   const { runningApp: app, isWatching, signal } = sources
-  // Each request to the app adds a listener.
-  setMaxListeners(0, signal)
   const diagnoses = new Map<string, GroupDiagnosis>()
   async function collect(states: readonly GroupState[], read: ReadDiagnosis, { waitsForCommit = false } = {}) {
     const collectOne = async (shown: GroupState, waitsForPast: boolean) => {
