@@ -140,10 +140,17 @@ function detectFields(sample: readonly SampleValue[], names: readonly string[]):
   const fields = { ...matched.fields, key: matched.fields.key ?? 'key', headers: matched.fields.headers ?? 'headers' }
   if (unknownNames.length === 0) return { fields, ambiguity: null }
   const { line } = sample.find(it => it.names.some(name => unknownNames.includes(name))) ?? firstValue
-  const ambiguity = `line ${line} has ${formatQuotedList(unknownNames)}: records have no such fields`
+  const ambiguity = isBrowsedWithSchema(names, unknownNames)
+    ? `line ${line} was decoded with a schema, so it lacks the record's bytes: copy the records, or export them for importing`
+    : `line ${line} has ${formatQuotedList(unknownNames)}: records have no such fields`
   // With unknown names and no key, the line is more likely a plain object than an exported record.
   return { fields: matched.fields.key === null ? wholeValueFields : fields, ambiguity }
 }
+
+/** `browse --json` prints such a record as text. Importing that would put JSON into a topic of Avro or Protobuf. */
+const isBrowsedWithSchema = (names: readonly string[], unknownNames: readonly string[]): boolean =>
+  ['offset', 'time', 'value'].every(name => names.includes(name)) &&
+  unknownNames.every(name => name === 'schema' || name === 'keySchema')
 
 /** Matches the names against those in the exports of known tools, such as kcat. Returns undefined if no member holds a record's value. */
 function matchExportNames(names: readonly string[]): FoundFields | undefined {

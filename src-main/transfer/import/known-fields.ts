@@ -45,6 +45,7 @@ const ignoredNames: ReadonlySet<string> = new Set([
   'keyenvelope',
   'valueenvelope',
   'reformatted',
+  'poison',
 ])
 
 /** Normalizes a name for the lists above, so that `Message Key`, `message_key` and `messageKey` are equal. */

@@ -3,6 +3,7 @@ import { badInput } from '../../base/failures.ts'
 import type { TextFile } from '../../base/files/text-file.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { ImportPreview, ImportParseOptions, ImportCounts } from '../../contract/views/transfer.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import type { ImportedRecord } from '../imported-record.ts'
 import type { OffsetOrderCheck } from './offset-order.ts'
 import type { SourceTopics } from './source-topics.ts'
@@ -95,7 +96,7 @@ export async function validateRecords(file: RecordFile, options: ValidationOptio
 function checkPartition({ partition }: ImportedRecord, line: number, { keepPartition, partitionCount }: ValidationOptions): void {
   if (keepPartition && partition !== undefined && partition >= partitionCount)
     throw badInput(
-      `line ${line}: the record belongs to partition ${partition}, but the topic has only ${partitionCount} partitions`,
-      'Import without keeping the partitions.',
+      `line ${line}: the record belongs to partition ${partition}, but the topic has only ${plural(partitionCount, 'partition')}`,
+      'Partition the records by key instead; in a terminal, add --by-key.',
     )
 }

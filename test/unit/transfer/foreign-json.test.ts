@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { validateRecords } from '../../../src-main/transfer/import/record-file.ts'
 import { pairsOf, readText } from './imported-text.ts'
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
@@ -81,6 +82,28 @@ describe('JSON from other tools', () => {
 
   it('raw lines are recognised whatever the name of the file', async () => {
     expect(pairsOf(await readText('{"keyBase64":"YQ==","valueBase64":null,"headers":[]}\n', 'json'))).toEqual([['a', null]])
+  })
+})
+
+describe('the output of browse --json', () => {
+  const printed = { topic: 't', partition: 0, offset: 2, time: '2025-11-20T13:03:00.012Z', key: 'a', value: '{"a":', headers: [] }
+  const toLines = (...records: object[]) => records.map(it => `${JSON.stringify(it)}\n`).join('')
+
+  it.for([0, 150])('is imported with a poison record after %i others', async count => {
+    const read = await readText(toLines(printed).repeat(count) + toLines({ ...printed, poison: 'Not valid JSON.' }), 'json')
+    expect([read.refusal, pairsOf(read).at(-1)]).toEqual([null, ['a', '{"a":']])
+  })
+
+  it('names the option for a topic with fewer partitions', async () => {
+    const read = await readText(toLines({ ...printed, partition: 2 }), 'json')
+    const { problem } = await validateRecords(read, { keepPartition: true, partitionCount: 1 })
+    expect(problem?.message).toMatch(/has only 1 partition$/)
+    expect(problem?.failure.hint).toContain('--by-key')
+  })
+
+  it.for(['schema', 'keySchema'])('is rejected with the field %s, because the bytes are missing', async name => {
+    const read = await readText(toLines(printed, { ...printed, [name]: { id: 1 } }), 'json')
+    expect(read.refusal).toMatch(/^line 2 was decoded with a schema, .* copy /)
   })
 })
 
