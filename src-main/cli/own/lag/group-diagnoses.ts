@@ -105,11 +105,14 @@ export async function listWaitingGroups(
   const names = new Set(rows.map(it => it.group))
   const request = areNamed ? { groups: [...names].slice(0, explainedGroupsMax) } : {}
   async function read() {
-    if (app !== undefined) return await app.call('findings.waiting', { ...request, connection: app.connection }, { signal })
+    // An app of an earlier release lacks this call.
+    const fromApp = await app
+      ?.call('findings.waiting', { ...request, connection: app.connection }, { signal })
+      .catch(() => undefined)
+    if (fromApp !== undefined) return fromApp
     const isWorthSampling = isClusterOpen() || (areNamed && client !== undefined && (await hasSilentTopic(client, rows)))
     return isWorthSampling ? await (await openCluster()).call('findings.waiting', request) : []
   }
-  // An app of an earlier release lacks this call.
   return (await read().catch(() => [])).filter(it => names.has(it.group))
 }
 
