@@ -28,7 +28,7 @@ export function NoRows(props: Messages) {
   // Rows are loaded, but the text in the query box filters all of them out, or the filter is still running.
   if (loadedRows.length > 0)
     return props.matching.state === 'done' ? <NoFilterMatches {...props} /> : <EmptyState title={words.filtering} />
-  // The notice above the list names the topics of a set that could not be read.
+  // The notice below the list names the topics of a set that could not be read.
   const hasSearchOrLiveFailed =
     (scan?.hasFailed === true && !hasSearchedOtherTopics(scan)) || (live !== null && live.received.problem !== null)
   if (hasSearchOrLiveFailed) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
@@ -73,7 +73,7 @@ function NoSearchMatches({ scan: { state, request } }: { readonly scan: ScanResu
   if (!isComplete && state.phase.kind !== 'running' && (hasSearchedPlan(state) || hasSkippedTopics(state)))
     return (
       <EmptyState title="No matches in the records that were searched">
-        The search covered {plural(totals(state).scanned, 'record')}. The notice above says what it left out.
+        The search covered {plural(totals(state).scanned, 'record')}. The notice below says what it left out.
         {hiddenTopicsNote}
       </EmptyState>
     )

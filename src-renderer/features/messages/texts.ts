@@ -159,7 +159,7 @@ export const texts = {
     clearFilter: 'Show all rows',
     showNewest: 'Show newest records',
     unread: 'Some or all records could not be read',
-    unreadHint: 'See the error above.',
+    unreadHint: 'See the error below.',
     range: 'No records in this range',
     hidden: 'No records to show',
     hiddenHint: 'The records are hidden by the isolation level, or were removed by compaction.',

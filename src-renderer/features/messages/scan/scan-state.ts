@@ -300,7 +300,10 @@ export function findExtensionStart({ request, state }: ScanRun): LogEnds | null 
 
 /** Describes the error that ended the scan. Returns null if there was none, or if it is already shown as a gap. */
 export function describeScanFailure({ phase, gaps }: ScanState): string | null {
-  if (phase.kind === 'failed') return scanTexts.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
+  if (phase.kind === 'failed') {
+    const { message, hint } = phase.failure
+    return scanTexts.failed(hint ? `${message.replace(/\.?$/, '.')} ${hint}` : message)
+  }
   if (phase.kind === 'running') return null
   if (phase.reason === 'filter-failed') return scanTexts.failed(phase.message ?? scanTexts.filterFailed)
   if (phase.reason !== 'cluster-failed') return null

@@ -184,6 +184,10 @@ describe('the progress of a search', () => {
     const lost = scanReducer({ ...state({ kind: 'running' }), remaining: [], awaitsRanges: false }, { kind: 'failed', failure })
     expect([progressText(lost), describeScanFailure(lost)]).toEqual(['Done: 100 records searched', null])
   })
+  it('ends the error with a full stop before its hint', () => {
+    const failed = state({ kind: 'failed', failure: { code: 'DISCONNECTED', message: 'lost', hint: 'Try again.' } })
+    expect(describeScanFailure(failed)).toBe('The search stopped early: lost. Try again.')
+  })
   it('never reports a search as done if it lost its connection', () => {
     const lost = state({ kind: 'failed', failure: { code: 'DISCONNECTED', message: 'The connection was lost.' } })
     expect(progressText(lost)).toMatch(/^Stopped\. 2,000 left/)
