@@ -99,6 +99,13 @@ it('a copy to a second cluster needs an explicit source, but a comparison does n
   expect(await runByDefault('compare orders again --content --to-connection local')).toMatchObject({ status: 0 })
 })
 
+it('says that the brokers are stopped while the app is running', async () => {
+  const workbench = await connectWorkbench(serve.workbench)
+  await workbench.call('local.stop', {}).finally(() => workbench.close())
+  await expect.poll(() => readFileSync(runningFileOf(serve.dataFolder), 'utf8')).toContain('isStopped')
+  expect((await run('browse orders')).stderr).toContain('The local cluster is stopped')
+})
+
 it('says that the app is not running, instead of trying its ports', async () => {
   await serve.stop('SIGKILL')
   for (const line of ['lag', 'browse orders']) expect((await run(line)).stderr).toContain('no cluster is running')

@@ -32,6 +32,8 @@ export type ClusterContext = Pick<CommandContext<Options>, 'io' | 'connect' | 'r
 
 type ConnectOptions = Partial<Pick<ConnectionChoice, 'topics' | 'followsAccepted' | 'options'>>
 
+const stoppedClusterNote = 'The local cluster is stopped. In the app, choose Cluster › Start All Brokers.'
+
 export class CommandCluster {
   readonly context: ClusterContext
   readonly options: ClusterOptions
@@ -147,6 +149,7 @@ export class CommandCluster {
     const choice = { bootstrap: options.bootstrap, configFile: options.configFile, saved: resolved.connection }
     const client = await this.context.connect({ ...choice, ...connectOptions }).catch((error: unknown) => {
       if (!(error instanceof ConnectFailure)) throw error
+      if (localFolder !== undefined && resolved.host?.isStopped === true) throw addNote(error, stoppedClusterNote)
       const localFailure = this.#localFailure
       throw localFailure instanceof CommandFailure ? addNote(error, localFailure.message) : adviseOnFailure(error, this)
     })

@@ -58,14 +58,16 @@ export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
     readonly hotPartition?: PartitionPosition
   }
 
-/** Dates a finding. The local brokers' observations reach back before the first sample. */
+/** Dates a finding. The local brokers' observations reach back before the first sample, but not before the computer last woke up. */
 export const dateFrom = (
   { progress, clientActivity }: GroupDiagnosisContext,
   sinceMs: number,
   noticeMs?: number,
 ): Pick<DraftContent, 'sinceMs' | 'isSinceBound'> => ({
   sinceMs,
-  ...(clientActivity === undefined && progress.isBound(sinceMs, noticeMs) && { isSinceBound: true }),
+  ...((clientActivity === undefined ? progress.isBound(sinceMs, noticeMs) : sinceMs <= clientActivity.resumedMs) && {
+    isSinceBound: true,
+  }),
 })
 
 /** Findings are sent to the UI every second, and a group may consume every topic. */

@@ -86,3 +86,14 @@ it('does not blame a record while no member of a share group has returned after 
   expect(listIds()).toContain('record-not-accepted')
   expect(listIds({ ...stage.traffic.activity('recent'), sinceMs: 0, resumedMs: 0 })).not.toContain('record-not-accepted')
 })
+
+it.each([
+  [0, undefined],
+  [50_000, true],
+])('dates a stall as a bound only if it is counted from when the computer woke up (%i ms)', (resumedMs, isSinceBound) => {
+  const clientActivity = { ...staged().traffic.activity('recent'), sinceMs: 0, resumedMs }
+  const input = two(400, [[100, 900, 'a']])
+  const wakeUpMs = resumedMs && input.detail.asOfMs - 400_000 + resumedMs
+  const [finding] = diagnoseGroup({ ...input, clientActivity: { ...clientActivity, resumedMs: wakeUpMs } }).findings
+  expect([finding?.id, finding?.isSinceBound]).toEqual(['member-stuck', isSinceBound])
+})
