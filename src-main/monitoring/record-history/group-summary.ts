@@ -1,11 +1,12 @@
 // Writes the one or two sentences that say what a group did with the record, such as "billing received it once, and has committed it."
-// The texts distinguish two things. The group has "fetched" the record if a broker sent it in a Fetch response (`fetchCount`). It has
-// "received" the record only if such a response reached the application. That is not always known, so `deliveries` has a lower and an
-// upper bound: `atMost` is 0 if the group certainly never received the record, and null if there is no known limit.
+// `fetchCount` counts the Fetch responses in which a broker sent the record to the group. Whether they arrived is not always known, so
+// `deliveries` has a lower and an upper bound: `atMost` is 0 if the group certainly never received the record, and null if there is no
+// known limit. The texts state only the lower bound as a fact.
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
-import { formatSeconds, formatTimes, joinSentences } from '../diagnosis/wording.ts'
+import { formatSeconds, joinSentences } from '../diagnosis/wording.ts'
+import { describeFetches } from './deliveries/delivery-events.ts'
 import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
 import type { GroupObservation } from './observe-group.ts'
 import { isInLog } from './record-outcome.ts'
@@ -29,7 +30,7 @@ export function summarizeGroupOutcome(outcome: GroupOutcome, context: GroupHisto
     case 'pending':
       return observation.fetchCount > 0 ? summarizeDelivery(context) : summarizeWait(context, etaMs)
     case 'stuck-on':
-      return `is stuck on this record${observation.fetchCount > 1 ? `, and has fetched it ${formatTimes(observation.fetchCount)}` : ''}.`
+      return `is stuck on this record${observation.fetchCount > 1 ? `, and ${describeGroupFetches(observation)}` : ''}.`
     case 'stuck-before':
       return `is stuck before it, at offset ${formatCount(stall?.offset)}.`
     case 'started-after':
@@ -66,13 +67,17 @@ const describeRebalanceWait = ({ rebalanceWaitMs }: GroupObservation): string | 
 const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
   `${formatList(possibleReceivers)} fetched it, possibly for this group.`
 
+function describeGroupFetches({ deliveries, fetchCount, mayHaveMoreDeliveries }: GroupObservation): string {
+  const isBounded = deliveries.atMost !== null && !mayHaveMoreDeliveries
+  return describeFetches(
+    { atLeast: deliveries.atLeast, atMost: isBounded ? fetchCount : null },
+    fetchCount === 1 ? 'received' : 'fetched',
+  )
+}
+
 function summarizeDelivery(context: GroupHistoryContext): string {
   const { observation, isCommittedPast } = context
-  const { fetchCount, deliveries } = observation
-  const hasOneConfirmedFetch = fetchCount === 1 && deliveries.atLeast === 1
-  const verb = hasOneConfirmedFetch ? 'received' : 'fetched'
-  const isExact = deliveries.atMost !== null && !observation.mayHaveMoreDeliveries
-  const deliveryText = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetchCount)}`
+  const deliveryText = describeGroupFetches(observation)
   // The committed offset says nothing if it could not be read, or if the record was lost.
   if (!canJudgeByCommit(context)) return `${deliveryText}.`
   // If the group restarted at the end of the partition, its offset is past the record although no consumer has committed the record.

@@ -15,10 +15,12 @@ import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
 import { listConsumers } from './deliveries/observed-record.ts'
 import type { GroupObservation } from './observe-group.ts'
 import {
+  deliveredUncommitted,
   earliestResetSetting,
   groupCauseWordings,
   groupWordings,
   interruptionWordings,
+  qualifyHeadline,
   type Wording,
 } from './headline-wordings.ts'
 import { type InterruptionCause, interruptionCauses } from './interruptions/interruption-causes.ts'
@@ -27,7 +29,9 @@ import { findBegunBy, listNamedRecords, namesRecord } from './related-findings.t
 
 export function chooseGroupWording(outcome: GroupOutcome, context: GroupHistoryContext): Wording {
   const latestConsumer = listConsumers(context.record, context.state.group).at(-1)
-  return adaptSettingToLibrary(chooseWording(outcome, context), latestConsumer?.client)
+  const wording = chooseWording(outcome, context)
+  const main = qualifyHeadline(wording.main, context.observation.deliveries.atLeast)
+  return adaptSettingToLibrary({ ...wording, main }, latestConsumer?.client)
 }
 
 function chooseWording(outcome: GroupOutcome, context: GroupHistoryContext): Wording {
@@ -133,7 +137,7 @@ function explainInterruption({ cause, text, atMs }: Interruption, context: Group
   // The headline of every cause but `restart-at-end` says that the record was delivered again. Until a second fetch has made that true,
   // the headline says that the record is uncommitted instead. A harmless cause gets the milder form, "not committed yet".
   const isHeadlineTrue = observation.fetchCount > 1 || cause === 'restart-at-end'
-  const uncommittedMain = wording.tone === 'warn' ? 'Delivered, but not committed.' : groupCauseWordings.uncommitted.main
+  const uncommittedMain = wording.tone === 'warn' ? deliveredUncommitted : groupCauseWordings.uncommitted.main
   const main = isHeadlineTrue ? wording.main : uncommittedMain
   // If a rebalance was the cause, the group's most severe finding may explain that rebalance. For other causes, it would be unrelated.
   const groupFinding = cause === 'rebalance-without-commit' ? findBegunBy(state.findings, atMs) : undefined

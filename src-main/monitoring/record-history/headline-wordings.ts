@@ -198,6 +198,8 @@ export const groupCauseWordings = {
   unsure: { tone: 'info', main: 'Delivered, possibly more than once.' },
 } as const satisfies Record<string, Wording>
 
+export const deliveredUncommitted = 'Delivered, but not committed.'
+
 // Texts that several of the `interruptionWordings` below have in common.
 const deliveredAgain = 'Delivered more than once.'
 const fetchedAgain = 'Fetched more than once.'
@@ -331,3 +333,16 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
   'seek-back': { tone: 'info', main: fetchedAgain, consequence: prefetched },
   prefetch: { tone: 'info', main: fetchedAgain, consequence: prefetched },
 }
+
+/** The headlines that claim deliveries. Each has its weaker forms, indexed by the number of deliveries that are certain. */
+const weakerHeadlines = new Map<string, readonly string[]>([
+  [groupWordings.delivered.main, ['Possibly delivered.']],
+  [groupCauseWordings.uncommitted.main, ['Possibly delivered, but not committed yet.']],
+  [deliveredUncommitted, ['Possibly delivered, but not committed.']],
+  [deliveredAgain, ['Possibly delivered more than once.', groupCauseWordings.unsure.main]],
+  [fetchedAgain, ['Possibly fetched more than once.', 'Fetched, possibly more than once.']],
+])
+
+/** A broker may have sent a response that never arrived, so a headline must not claim more deliveries than are certain. */
+export const qualifyHeadline = (main: string, certainDeliveries: number): string =>
+  weakerHeadlines.get(main)?.[certainDeliveries] ?? main

@@ -1,8 +1,9 @@
 // A record's history lists what happened to one record, as reconstructed from the brokers' traffic. This file creates its events about
 // Fetch responses, such as "Delivered to billing-1."
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import type { HistoryEvent } from '../../../contract/views/record-history.ts'
+import type { DeliveryCount, HistoryEvent } from '../../../contract/views/record-history.ts'
 import { clientName } from '../../diagnosis/libraries.ts'
+import { formatTimes } from '../../diagnosis/wording.ts'
 import type { FetchConnection, RecordResponse } from './partition-traffic.ts'
 import { attributeToClient, createEvent } from '../record-evidence.ts'
 
@@ -55,3 +56,10 @@ export const describeStart = ({ client, firstOffset, firstMs }: FetchConnection,
     ...attributeToClient(client),
     time: { fromMs: firstMs, toMs: firstMs },
   })
+
+/** Says how often a consumer got the record, without a subject: "fetched it 2 times", "may have received it". */
+export function describeFetches({ atLeast, atMost }: DeliveryCount, verb: 'fetched' | 'received'): string {
+  if (atLeast === 0) return `may have ${verb} it${atMost !== null && atMost > 1 ? ` up to ${formatTimes(atMost)}` : ''}`
+  if (atMost === null) return `${verb} it at least ${formatTimes(atLeast)}`
+  return `${verb} it ${atLeast < atMost ? `${formatCount(atLeast)} to ` : ''}${formatTimes(atMost)}`
+}

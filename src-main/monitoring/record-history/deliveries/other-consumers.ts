@@ -5,10 +5,9 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ConsumerHistory } from '../../../contract/views/record-history.ts'
 import { clientName } from '../../diagnosis/libraries.ts'
-import { formatTimes } from '../../diagnosis/wording.ts'
 import { mayFetchForGroup } from './attribute-deliveries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
-import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
+import { byTime, describeDelivery, describeFetches, describeStart, limitEvents } from './delivery-events.ts'
 import { type FetchConnection, isDroppedByClient, mayBeDroppedByClient, type RecordResponse } from './partition-traffic.ts'
 
 /**
@@ -66,19 +65,19 @@ function describeReceiver(record: ObservedRecord, responses: readonly RecordResp
     if (isDroppedByClient(status, response)) return describeDelivery('filtered', response)
     return describeDelivery(isCertainDelivery(response) ? 'delivered' : 'unconfirmed', response)
   })
-  const fetchedText = visibleResponses.every(it => it.isKnownToContainRecord) ? 'fetched it' : 'may have fetched it'
-  const action = isVisible ? `${fetchedText} ${formatTimes(visibleResponses.length)}` : 'uses read_committed, which hides it'
+  const deliveries = {
+    atLeast: visibleResponses.filter(isCertainDelivery).length,
+    // There is an upper bound only if every request since the record was produced has been observed.
+    atMost: status.isFullyObserved ? visibleResponses.length : null,
+  }
+  const action = isVisible ? describeFetches(deliveries, 'fetched') : 'uses read_committed, which hides it'
   const history = {
     clientKey: fetcher.client.key,
     clientId: fetcher.client.clientId,
     outcome: isVisible ? 'delivered' : 'filtered',
     tone: isVisible ? 'info' : 'muted',
     summary: `${describeClient(record, fetcher)} ${action}.`,
-    deliveries: {
-      atLeast: visibleResponses.filter(isCertainDelivery).length,
-      // There is an upper bound only if every request since the record was produced has been observed.
-      atMost: status.isFullyObserved ? visibleResponses.length : null,
-    },
+    deliveries,
     events: limitEvents(events.sort(byTime)),
   } as const
   return [history]

@@ -22,6 +22,27 @@ function runFor(stage: Stage, consumer: FakeConsumer, seconds: number): FakeCons
 type Case = readonly [name: string, Play, Given, HistoryHeadline['tone'], RegExp]
 
 const attributions: readonly Case[] = [
+  [
+    'a response that may not have arrived',
+    it => it.member().fetch(1, at(1, 9)).close(),
+    committedAt(1),
+    'warn',
+    /^Possibly delivered, but not committed\. \w+ may have received it, but has not committed it/,
+  ],
+  [
+    'two responses, of which only one is known to have arrived',
+    it => [it.member().fetch(1, at(1, 9)).close(), consume(it.member()).commit(10)],
+    {},
+    'warn',
+    /^Delivered, possibly more than once\. \w+ fetched it 1 to 2 times/,
+  ],
+  [
+    'an unconfirmed response to a consumer without a group',
+    it => it.connect('cache').fetch(1, at(1, 9)).close(),
+    { groups: [] },
+    'info',
+    /cache, .* may have fetched it\./,
+  ],
   ['a delivery and a commit', it => consume(anonymous(it)).commit(10), {}, 'good', /received it once, and has committed it/],
   ['a delivery without a commit', it => consume(anonymous(it)), committedAt(1), 'info', /^Delivered, but not committed yet/],
   [

@@ -15,13 +15,23 @@ function catchUp({ member, pass }: Stage): FakeConsumer {
   return consumer.beat()
 }
 
-it.each<[string, (consumer: FakeConsumer, stage: Stage) => unknown, string]>([
-  ['leaves at once', it => it.leave().close(), 'info'],
-  ['first waits for its other long polls', (it, { pass }) => [pass(7_000), it.leave().close()], 'info'],
-  ['fetches again, and leaves without a commit', it => it.fetch(11).leave().close(), 'warn'],
-  ['is busy for longer than a long poll', (it, { pass }) => [pass(12_000), it.leave().close()], 'warn'],
-  ['crashes', it => it.close(), 'warn'],
-])('judges a record that completes the long poll of a consumer that then %s', (_, stop, tone) => {
+it.each<[string, (consumer: FakeConsumer, stage: Stage) => unknown, string, string]>([
+  ['leaves at once', it => it.leave().close(), 'info', 'Fetched, possibly more than once.'],
+  [
+    'first waits for its other long polls',
+    (it, { pass }) => [pass(7_000), it.leave().close()],
+    'info',
+    'Fetched more than once.',
+  ],
+  ['fetches again, and leaves without a commit', it => it.fetch(11).leave().close(), 'warn', 'Delivered more than once.'],
+  [
+    'is busy for longer than a long poll',
+    (it, { pass }) => [pass(12_000), it.leave().close()],
+    'warn',
+    'Delivered more than once.',
+  ],
+  ['crashes', it => it.close(), 'warn', 'Delivered, possibly more than once.'],
+])('judges a record that completes the long poll of a consumer that then %s', (_, stop, tone, main) => {
   const stage = setUp()
   const consumer = catchUp(stage)
   const respond = consumer.ask(10)
@@ -29,7 +39,7 @@ it.each<[string, (consumer: FakeConsumer, stage: Stage) => unknown, string]>([
   respond([at(10, 1)])
   stop(consumer, stage)
   const headline = restart(stage)
-  expect(headline).toMatchObject({ tone, main: tone === 'warn' ? 'Delivered more than once.' : 'Fetched more than once.' })
+  expect(headline).toMatchObject({ tone, main })
   expect(headline.rest).not.toContain('waited')
 })
 
