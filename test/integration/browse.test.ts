@@ -245,6 +245,11 @@ describe('poison records', () => {
     }
   })
 
+  it.each(['202', '202..202', '202..'])('are marked if they are selected by the offsets %s', async offsets => {
+    const { stdout } = await runHere(['browse', 'broken', '--json', '--partition', '0', '--offsets', offsets])
+    expect(stdout.split('\n')[0]).toMatch(/"offset":202,.*"poison":"The value is not valid JSON/)
+  })
+
   it('are found even if all of the newest records are poison', async () => {
     const registry = await mockRegistry([{ id: 1, schema, subject: 'burst-value', version: 1 }])
     expect((await runHere(['browse', 'burst', '--registry', registry.url])).stderr).toContain('20 of these records are poison')

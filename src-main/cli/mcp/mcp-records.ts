@@ -9,6 +9,7 @@ import { formatRecordTimestamp } from '../../records/browse/printed-parts.ts'
 import { listHintMessages } from '../../shared/query/explanation.ts'
 import { countLeftOut } from '../../shared/plan-gaps.ts'
 import { plural } from '../../shared/text/numbers.ts'
+import { formatPoison } from '../../shared/wording/poison-text.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'
 import { describeHint } from '../own/records/command-decoding.ts'
 import { parsePlan } from '../own/records/max-download.ts'
@@ -246,6 +247,9 @@ function toFoundRecord({
   damage,
 }: RecordRow) {
   const formatPreview = (preview: RecordRow['key']) => preview && `${preview.text}${preview.truncated ? '…' : ''}`
+  const poison = [key?.poison && formatPoison('key', key.poison), value?.poison && formatPoison('value', value.poison)]
+    .filter(Boolean)
+    .join(' ')
   return {
     topic,
     partition,
@@ -256,5 +260,6 @@ function toFoundRecord({
     ...(matchedFields.length > 0 && { matchedIn: matchedFields.map(it => it.field) }),
     ...(transaction !== null && { transaction }),
     ...(damage && { damage: damage.reason }),
+    ...(poison !== '' && { poison }),
   }
 }

@@ -1,4 +1,4 @@
-// Finds the poison records among those that `browse` prints. The verdict is the UI's. This file only avoids its two costs: the download
+// Finds the poison records among those that `browse` and MCP print. The verdict is the UI's. This file only avoids its two costs: the download
 // of a sample of the topic, and a second decoding of every record.
 import { isUtf8 } from 'node:buffer'
 import { customNameOf } from '../../contract/decoders.ts'
