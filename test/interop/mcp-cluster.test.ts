@@ -109,12 +109,49 @@ describe.each(Object.entries(routes))('an agent that is served by %s', (route, s
     expect(await agent.call('group_lag', { group: 'billing' })).toMatchObject({ lag: 37, reason: containing('37') })
   })
 
+  it('gets the total, the partitions and the reason from one reading while records are being produced', async () => {
+    await fill('busy', 1)
+    await commit('stopped', 'busy', 0)
+    const producer = kafka.producer()
+    await producer.connect()
+    const stop = new AbortController()
+    const producing = (async () => {
+      while (!stop.signal.aborted) await producer.send({ topic: 'busy', messages: [{ value: 'x' }] })
+      await producer.disconnect()
+    })()
+    onTestFinished(() => (stop.abort(), producing))
+    const result = await agent.call('group_lag', { group: 'stopped' })
+    const lag = result['lag'] as number
+    const reason = containing(`${lag.toLocaleString('en')} record`)
+    expect(result).toMatchObject({ lagKind: 'exact', reason, partitions: [{ committed: 0, end: lag, lag }] })
+  })
+
+  it('marks a poison record, however it is selected', async () => {
+    await run('topics --create --topic charges --partitions 1')
+    await run('console-producer --topic charges', `${'{"a":1}\n'.repeat(36)}A-1126;42.50\n${'{"a":1}\n'.repeat(20)}`)
+    const poison = containing('The value is not valid JSON')
+    for (const selection of [
+      { topic: 'charges', partition: 0, offset: 36, count: 1 },
+      { topic: 'charges', text: 'A-1126' },
+      { topicPattern: 'charges', query: 'is:poison' },
+      { topic: 'charges', query: 'is:poison' },
+    ])
+      expect
+        .soft(await agent.call('read_records', selection), JSON.stringify(selection))
+        .toMatchObject({ records: [{ offset: 36, poison }] })
+    const { records } = await agent.call('read_records', { topic: 'charges', count: 57 })
+    expect((records as object[]).filter(it => 'poison' in it)).toHaveLength(1)
+  })
+
   it('gets an unknown lag for an offset past the end, and does not count deleted records', async () => {
     await fill('trimmed', 10)
     await commit('early', 'trimmed', 2)
     await commit('late', 'trimmed', 50)
     await admin.deleteTopicRecords({ topic: 'trimmed', partitions: [{ partition: 0, offset: '5' }] })
-    expect(await agent.call('group_lag', { group: 'early' })).toMatchObject({ partitions: [{ lag: 5, removedUnread: 3 }] })
+    expect(await agent.call('group_lag', { group: 'early' })).toMatchObject({
+      lag: 5,
+      partitions: [{ lag: 5, removedUnread: 3 }],
+    })
     expect(await agent.call('group_lag', { group: 'late' })).toMatchObject({
       lag: null,
       lagKind: 'unknown',

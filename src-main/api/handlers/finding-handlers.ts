@@ -133,8 +133,8 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
       return await getFindings(connection).listWaiting(groups)
     },
     'findings.unsettled': ({ connection, group }) => getFindings(connection).listUnsettled(group),
-    async 'findings.group'({ connection, group, isAbridged, waitsForPast }) {
-      const diagnosis = await getFindings(connection).ofGroup(group, { waitsForPast })
+    async 'findings.group'({ connection, group, isAbridged, waitsForPast, includesDetail }) {
+      const diagnosis = await getFindings(connection).ofGroup(group, { waitsForPast, includesDetail })
       // With `isAbridged`, the diagnosis of a very large group only covers the partitions with the highest lag.
       const largeGroup = isAbridged === true ? await describeLargeGroup(workbench.monitors.of(connection), group) : undefined
       if (diagnosis === null || largeGroup === undefined) return diagnosis

@@ -1,6 +1,7 @@
 import { z } from 'zod'
-import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
-import { knownRecords, sumLags, toPartitionLag } from '../../contract/lag.ts'
+import { comparePartitions, partitionName } from '../../../broker-core/kafka/model/ids.ts'
+import { sumUpGroupPartitions } from '../../admin/groups/group-partitions.ts'
+import { knownRecords } from '../../contract/lag.ts'
 import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../monitoring/diagnosis/groups/diagnose-group.ts'
 import { formatVerdict, toShownState, waitForDiagnosis } from '../own/group-diagnosis.ts'
@@ -54,23 +55,28 @@ export const groupLag = tool({
     reason: z.string(),
     partitions: z
       .array(z.looseObject({ topic: z.string(), partition: z.number(), lag: z.number().nullable() }))
-      .describe('read up to a few seconds before lag and reason, so their sum can differ'),
+      .describe('lag is the sum of their known lags'),
     rebalances: z.array(z.looseObject({})).describe('oldest first'),
     notChecked: z.array(z.string()),
   },
   effect: 'reads',
   async run({ group, rebalances: withRebalances = false }, cluster) {
-    const detail = await cluster.call('groups.detail', { group })
-    const partitions = listRelevantPartitions(detail)
-    const readDiagnosis = () => cluster.call('findings.group', { group, waitsForPast: true })
-    const sampled = await waitForDiagnosis(readDiagnosis, toShownState(detail), { waitsForCommit: true })
+    const fetched = await cluster.call('groups.detail', { group })
+    const readDiagnosis = () => cluster.call('findings.group', { group, waitsForPast: true, includesDetail: true })
+    const diagnosis = await waitForDiagnosis(readDiagnosis, toShownState(fetched), { waitsForCommit: true })
+    const isOutdated = diagnosis?.detail !== undefined && countsDeletedRecords(diagnosis.detail, fetched)
+    const sampled = isOutdated ? undefined : diagnosis
+    // The reason quotes the sampler's numbers, so a newer sample replaces the whole reading. An older one has the same lag.
+    const detail = sampled?.detail !== undefined && sampled.asOfMs >= fetched.asOfMs ? sampled.detail : fetched
     const { verdict, isUnjudged } = sampled ?? diagnoseGroup({ detail })
-    // The sampler measures the lag again, and the reason quotes its number.
-    const lag = sampled?.lag ?? sumLags(partitions.map(toPartitionLag))
+    const partitions = listRelevantPartitions(detail)
+    const { lag } = sumUpGroupPartitions(partitions, null)
     const rebalances = withRebalances ? await cluster.run('groups.rebalances', { group }, { until: () => true }) : undefined
     const notChecked = [
       ...detail.missing,
-      ...(isUnjudged ? ['It is not known yet whether the group is stuck or falling behind. Call again in a few minutes.'] : []),
+      ...(isUnjudged || isOutdated
+        ? ['It is not known yet whether the group is stuck or falling behind. Call again in a few minutes.']
+        : []),
       ...(withRebalances ? [sampledRebalancesNote] : []),
       ...(withRebalances && !cluster.isSampledByApp ? [earlierRebalancesNote] : []),
     ]
@@ -98,9 +104,19 @@ const sampledRebalancesNote = 'Rebalances are found by sampling, so several in q
 const earlierRebalancesNote =
   'Only the rebalances since this server began to sample the cluster are listed. For earlier ones, see the events of group_lag_history.'
 
+/** The sampler reads start offsets less often than end offsets, so even a newer sample may not know of a deletion yet. */
+function countsDeletedRecords(sampled: GroupDetail, fetched: GroupDetail): boolean {
+  const startOffsets = new Map(fetched.partitions.map(it => [partitionName(it.topic, it.partition), it.startOffset]))
+  return sampled.partitions.some(({ topic, partition, lag, endOffset }) => {
+    const startOffset = startOffsets.get(partitionName(topic, partition)) ?? 0
+    return lag !== null && endOffset !== null && lag > endOffset - startOffset
+  })
+}
+
 /** Leaves out the empty partitions that the group does not consume. A lag without a start offset may count deleted records, so it is unknown. */
-function listRelevantPartitions({ partitions, members }: GroupDetail): GroupPartition[] {
-  const assignments = members.flatMap(it => it.assigned)
+function listRelevantPartitions(detail: GroupDetail): GroupPartition[] {
+  const partitions = detail.partitions.toSorted(comparePartitions)
+  const assignments = detail.members.flatMap(it => it.assigned)
   const assigned = new Set(assignments.flatMap(it => it.partitions.map(partition => partitionName(it.topic, partition))))
   const isConsumed = (it: GroupPartition) => it.committed !== null || assigned.has(partitionName(it.topic, it.partition))
   const unconsumed = partitions.filter(it => !isConsumed(it) && (it.endOffset === null || it.endOffset !== it.startOffset))

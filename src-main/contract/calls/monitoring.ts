@@ -109,10 +109,13 @@ export const findingsCalls = {
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */
-  'findings.group': call<GroupDiagnosis | null>()(onAbridgedGroup.extend({ waitsForPast: internalField(z.boolean()) }), {
-    writes: false,
-    transports: ['ui', 'cli', 'mcp'],
-  }),
+  'findings.group': call<GroupDiagnosis | null>()(
+    onAbridgedGroup.extend({ waitsForPast: internalField(z.boolean()), includesDetail: internalField(z.boolean()) }),
+    {
+      writes: false,
+      transports: ['ui', 'cli', 'mcp'],
+    },
+  ),
   /** The current findings about a topic and the groups that consume it. */
   'findings.topic': call<Diagnosis>()(onTopic, { writes: false }),
   /** Explains a group and its topics, or a topic and its consumers. With neither, returns the cluster's notable explanations. */

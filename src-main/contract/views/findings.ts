@@ -1,6 +1,7 @@
 // The results of diagnosing a cluster, a topic or a consumer group. A finding is one detected issue, such as a member that has closed its
 // connections without leaving its group. A diagnosis lists the current findings, and its verdict is the headline that summarizes them.
 import type { Lag, LagTrend } from '../lag.ts'
+import type { GroupDetail } from './groups.ts'
 
 /** `problem`: the brokers observed harm. `risk`: harm is possible, or inferred from timing. `hint`: only wastes resources. */
 export type FindingLevel = 'problem' | 'risk' | 'hint'
@@ -211,6 +212,11 @@ export interface GroupDiagnosis {
    * @internal
    */
   readonly waiting?: WaitingGroup
+  /**
+   * The sample that was diagnosed. Only set with `includesDetail`, and if the group was examined after it had been opened.
+   * @internal
+   */
+  readonly detail?: GroupDetail | undefined
   readonly members: readonly MemberDiagnosis[]
   /** The lag that the verdict and the findings refer to. */
   readonly lag: Lag

@@ -85,7 +85,7 @@ export class ConnectionFindings {
     this.#inputs = new GroupInputs({
       monitor: sources.monitor,
       timeZone: sources.timeZone ?? (() => 'UTC'),
-      diagnose: group => this.#diagnose(group, true),
+      diagnose: group => this.#diagnose(group, { waitsForPast: true }),
       readActivity: async () => await this.#findTraffic()?.activity('all'),
     })
     this.#shareGroupCollector = sources.host && new ShareGroupCollector(sources.host.traffic, sources.nowMs)
@@ -144,8 +144,8 @@ export class ConnectionFindings {
   }
 
   /** Diagnoses one group. Returns null if the cluster does not list it. A page reads the group's past in the background instead. */
-  async ofGroup(group: string, { waitsForPast = false } = {}): Promise<GroupDiagnosis | null> {
-    const diagnosis = await this.#diagnose(group, waitsForPast)
+  async ofGroup(group: string, { waitsForPast = false, includesDetail = false } = {}): Promise<GroupDiagnosis | null> {
+    const diagnosis = await this.#diagnose(group, { waitsForPast, includesDetail })
     return diagnosis && (await this.#inputs.complete(group, diagnosis, { waits: waitsForPast }))
   }
 
@@ -153,10 +153,10 @@ export class ConnectionFindings {
     return this.#inputs.listWaiting(groups)
   }
 
-  async #diagnose(group: string, waitsForPast: boolean): Promise<GroupDiagnosis | null> {
+  async #diagnose(group: string, { waitsForPast = false, includesDetail = false }): Promise<GroupDiagnosis | null> {
     const needsNewRound = await this.#openGroup(group, waitsForPast)
     await (needsNewRound ? this.#evaluateAgain() : this.#recentEvaluation.get({ maxAgeMs: openGroupFreshMs }))
-    const diagnosis = this.#groupFindings.diagnose(group)
+    const diagnosis = this.#groupFindings.diagnose(group, { includesDetail })
     return diagnosis && selectForGroup(group, diagnosis, await this.#recentEvaluation.get())
   }
 

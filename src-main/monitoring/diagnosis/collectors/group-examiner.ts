@@ -3,6 +3,7 @@ import { groupValues } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { type Lag, unknownLag } from '../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { GroupDetail } from '../../../contract/views/groups.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
@@ -23,6 +24,8 @@ export interface GroupExamination {
   readonly diagnosis: GroupDiagnosis
   /** The group's findings, before they are ranked and merged with those of the whole cluster. */
   readonly drafts: readonly Draft[]
+  /** The sample that was examined. To save memory, it is kept only for an open group. */
+  readonly detail?: GroupDetail | undefined
   /** Set if the group could not be examined, so that the lack of drafts proves nothing. */
   readonly isUnknown?: true
 }
@@ -117,7 +120,8 @@ export class GroupExaminer {
       cleanupPolicy: topic => sources.topicDetails.config(topic, 'cleanup.policy'),
     }
     const pastTotals = pasts?.findTotals(progress)
-    const examination = examineHistory(input, pastTotals)
+    const detail = sampler.onScreen.groups.isOpen(name) ? input.detail : undefined
+    const examination = { ...examineHistory(input, pastTotals), detail }
     const { diagnosis } = examination
     if (pasts === undefined || diagnosis.findings.length > 0 || diagnosis.unconfirmed !== undefined) return examination
     const knownProgress = (pastTotals && progress.estimate) ?? progress

@@ -212,15 +212,17 @@ export class GroupFindings {
   }
 
   /** Diagnoses an open group as of the latest round. Returns null if the cluster does not list it. */
-  diagnose(name: string): GroupDiagnosis | null {
+  diagnose(name: string, { includesDetail = false } = {}): GroupDiagnosis | null {
     const { sampler } = this.#sources
     const examiner = this.#examiner
     const group = sampler.listed(name)
     if (examiner === undefined || group === undefined) return null
     // A large cluster knows the obstacles of the selected suspects only. Any other suspect might wrongly seem stuck if it were examined.
     const isUnselectedSuspect = this.#isLargeCluster && !examiner.hasExamined(name) && mayHaveFindings(sampler, group)
-    if (isUnselectedSuspect) return this.#lastResults.get(name)?.diagnosis ?? examiner.describeUnchecked(name)
-    return examiner.examine(group).diagnosis
+    const examination = isUnselectedSuspect ? this.#lastResults.get(name) : examiner.examine(group)
+    if (examination === undefined) return examiner.describeUnchecked(name)
+    const { diagnosis, detail } = examination
+    return includesDetail ? { ...diagnosis, detail } : diagnosis
   }
 
   /** Returns the group's cached diagnosis. Undefined if it was not a suspect in the last round, or if that round is too old. */
