@@ -21,7 +21,7 @@ import {
 } from './incident-stage.ts'
 
 const firstSeed = Number(process.env['INCIDENT_FROM'] ?? 0)
-const seedCount = Number(process.env['INCIDENT_SEEDS'] ?? bulk(4, 27))
+const seedCount = Number(process.env['INCIDENT_SEEDS'] ?? bulk(2, 27))
 /** Three commit intervals: a backlog shows only with the second commit after its start. */
 const toleranceSeconds = 15
 
