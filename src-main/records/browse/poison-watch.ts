@@ -2,7 +2,9 @@
 // of a sample of the topic, and a second decoding of every record.
 import { isUtf8 } from 'node:buffer'
 import { customNameOf } from '../../contract/decoders.ts'
+import type { SharedLayout } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { findFieldMismatch } from '../../formats/decoders/protobuf/parsing/field-checks.ts'
 import { isNumberSize } from '../../formats/decoders/schemas/schema-ids.ts'
 import { glueVersionByte } from '../../formats/decoders/schemas/write-envelope.ts'
 import type { RecordToDecode } from '../../formats/decoders/topic-format/guess.ts'
@@ -68,8 +70,19 @@ export class PoisonWatch {
     if (envelope === undefined) return usual.kind === 'framed' || (bytes[0] as number) <= magicByteMax
     const wasDecodedWithSchema = result === 'decoded' && decoder !== 'hex' && !isNumberSize(bytes.length)
     const expectsAvroJson = 'avroEncoding' in usual && usual.avroEncoding === 'JSON'
-    // Only for Avro does decoding prove that the bytes match their schema.
-    return !wasDecodedWithSchema || expectsAvroJson || envelope.layout.format !== 'avro'
+    return !wasDecodedWithSchema || expectsAvroJson || mayViolateSchema(envelope.layout, bytes)
+  }
+}
+
+/** For bytes that have been decoded. That proves a match for Avro, but the Protobuf decoder also accepts invalid UTF-8. */
+function mayViolateSchema(layout: SharedLayout, bytes: Uint8Array): boolean {
+  if (layout.format === 'avro') return false
+  try {
+    const mismatch = findFieldMismatch(layout.type, bytes, layout.start)
+    return mismatch !== undefined && mismatch.isSkipped !== true
+  } catch {
+    // The decoder does not enter a damaged message that a later field replaces.
+    return true
   }
 }
 

@@ -1,8 +1,8 @@
 // Compares the fields in a Protobuf value with those of a message type, without decoding their values. Protobuf is lenient, so bytes that
 // can be decoded with a type need not be of that type.
 // `type.numbered(n)` returns the field with the number n, and `reader.pass(tag)` skips the value that follows a tag.
-import { isUtf8 } from 'node:buffer'
 import { formatErrorPath, type Misfit } from '../../decoder.ts'
+import { isUtf8Range } from '../../text.ts'
 import { fieldTypeName, type MessageType } from './proto-types.ts'
 import { classifyEncoding, ProtobufBytes, type ProtobufTag } from '../protobuf-bytes.ts'
 
@@ -20,8 +20,8 @@ const wireTypeDescriptions: ReadonlyMap<number, string> = new Map([
  * Describes a field of a decodable value that does not match the schema. Consumers fail on invalid UTF-8, and skip a field with the wrong
  * wire type. Unknown fields are not reported, since they are normal when schemas evolve.
  */
-export const findFieldMismatch = (type: MessageType, bytes: Uint8Array): Misfit | undefined =>
-  checkMessage(new ProtobufBytes(bytes), type, bytes.length)
+export const findFieldMismatch = (type: MessageType, bytes: Uint8Array, from = 0): Misfit | undefined =>
+  checkMessage(new ProtobufBytes(bytes, from), type, bytes.length)
 
 /** Returns the worst mismatch between the read position and `end`. For a nested message, `path` has the names of the enclosing fields. */
 function checkMessage(
@@ -61,7 +61,7 @@ function checkField(
   }
   if (type === 'string' && encoding === 'single' && field.requiresUtf8) {
     const { from, to } = reader.pass(tag)
-    if (!isUtf8(reader.bytes.subarray(from, to)))
+    if (!isUtf8Range(reader.view, reader.bytes, from, to))
       return { misfit: `${formatErrorPath([...parentPath, field.name])} is not valid UTF-8` }
   }
   // The wire type fits. If the value is a nested message, its fields are checked too. Map entries and proto2 groups are not entered.
