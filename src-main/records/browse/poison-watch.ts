@@ -5,6 +5,7 @@ import { customNameOf } from '../../contract/decoders.ts'
 import type { SharedLayout } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { findFieldMismatch } from '../../formats/decoders/protobuf/parsing/field-checks.ts'
+import { isNamedInHeaders } from '../../formats/decoders/schemas/find-decoders.ts'
 import { isNumberSize } from '../../formats/decoders/schemas/schema-ids.ts'
 import { glueVersionByte } from '../../formats/decoders/schemas/write-envelope.ts'
 import type { RecordToDecode } from '../../formats/decoders/topic-format/guess.ts'
@@ -52,7 +53,7 @@ export class PoisonWatch {
     return true
   }
 
-  /** Returns why the record is poison, or an empty string. Allocates nothing for healthy JSON, Avro or text. */
+  /** Returns why the record is poison, or an empty string. Decodes no healthy JSON, Avro, Protobuf or text a second time. */
   describe(record: LogRecord, key: DecodeResult, value: DecodeResult): string {
     const isSuspect = this.#isSuspect(record, 'key', key) || this.#isSuspect(record, 'value', value)
     return isSuspect ? describePoison(record, this.#decoding) : ''
@@ -62,12 +63,15 @@ export class PoisonWatch {
     const bytes = record[part]
     if (bytes === null || bytes.length === 0) return false
     if (result === 'failed') return true
-    const decoder = this.#decoding.origin.choice[part]
+    const { choice } = this.#decoding.origin
+    const decoder = choice[part]
     if (!inexactDecoders.has(decoder)) return isSuspectForDecoder(decoder, bytes, result)
     const usual = this.#usualFormats[part]
-    if (usual.kind === 'json') return !isValidJson(bytes) || decoder === 'avro' || decoder === 'protobuf'
+    if (usual.kind === 'json')
+      return !isValidJson(bytes) || decoder === 'avro' || decoder === 'protobuf' || isNamedInHeaders(choice, part, record)
     const envelope = this.#decoding.shortcuts[part].findEnvelope(bytes, record.headers)
-    if (envelope === undefined) return usual.kind === 'framed' || (bytes[0] as number) <= magicByteMax
+    if (envelope === undefined)
+      return usual.kind === 'framed' || (bytes[0] as number) <= magicByteMax || isNamedInHeaders(choice, part, record)
     const wasDecodedWithSchema = result === 'decoded' && decoder !== 'hex' && !isNumberSize(bytes.length)
     const expectsAvroJson = 'avroEncoding' in usual && usual.avroEncoding === 'JSON'
     return !wasDecodedWithSchema || expectsAvroJson || mayViolateSchema(envelope.layout, bytes)

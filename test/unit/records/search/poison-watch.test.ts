@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import { idKey } from '../../../../src-main/formats/decoders/schemas/schema-keys.ts'
 import type { RegisteredSchema } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
 import { createTopicFormat } from '../../../../src-main/formats/decoders/topic-format/topic-format.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
@@ -23,15 +24,24 @@ const toRecord = (payload: Uint8Array): LogRecord => ({
 })
 const healthy = Buffer.from('\x08\x01\x12\x05Köln\x1a\x06\x0a\x04Anna')
 
+interface Topic {
+  /** The topic has ten copies of each. */
+  readonly usual: readonly LogRecord[]
+  /** Has the id 1. */
+  readonly registered?: RegisteredSchema
+  readonly decoder?: 'auto' | 'hex'
+}
+
 /** `print` judges a record as `browse` does, after decoding it. */
-async function watchProtobufTopic() {
-  const records = Array.from({ length: 10 }, () => toRecord(healthy))
-  const source = { read: () => Promise.resolve({ windows: [records, records], isProvisional: false }), nowMs: () => 0 }
+async function watchTopic({ usual, registered = schema, decoder = 'auto' }: Topic) {
+  const windows = usual.map(record => Array.from({ length: 10 }, () => record))
+  const records = windows.flat()
+  const source = { read: () => Promise.resolve({ windows, isProvisional: false }), nowMs: () => 0 }
   const decoding = newDecoding({
     topic: 'orders',
     key: 'auto',
-    value: 'auto',
-    schemas: { get: () => schema, load: () => Promise.resolve() },
+    value: decoder,
+    schemas: { get: key => (key === idKey(1, 'orders-value') ? registered : 'missing'), load: () => Promise.resolve() },
     topicFormat: () => createTopicFormat(undefined, source),
   })
   const watch = new PoisonWatch(decoding, {})
@@ -44,6 +54,8 @@ async function watchProtobufTopic() {
   }
   return { decoding, print }
 }
+
+const watchProtobufTopic = () => watchTopic({ usual: [toRecord(healthy), toRecord(healthy)] })
 
 it('does not decode healthy Protobuf a second time', async () => {
   const { decoding, print } = await watchProtobufTopic()
@@ -72,4 +84,31 @@ it("gives the UI's verdict on damaged Protobuf", async () => {
     }),
     { numRuns: 1_000 },
   )
+})
+
+const withoutId = (text: string): LogRecord => ({ ...toKeyRecord(null), value: Buffer.from(text, 'latin1') })
+const withIdInHeader = (text: string, ...idAndIndexes: number[]): LogRecord => ({
+  ...withoutId(text),
+  headers: [{ name: '__value_schema_id', value: Buffer.of(0, 0, 0, 0, ...idAndIndexes) }],
+})
+const essen = '\x08\x01\x12\x05Essen'
+const partlyFramed = [withoutId('plain text'), withIdInHeader(essen, 1, 0)]
+const plainJson: Topic = {
+  usual: [withoutId('{"a":1}'), withoutId('{"a":2}')],
+  registered: { ...schema, type: 'JSON', schema: '{"type":"object","required":["a"]}' },
+}
+
+it.each<[string, Topic, LogRecord, string]>([
+  ['a JSON Schema, among plain JSON', plainJson, withIdInHeader('{"b":1}', 1), 'a is missing'],
+  ['an unknown schema', { usual: partlyFramed }, withIdInHeader(essen, 9, 0), 'has an unknown schema id'],
+  [
+    'a schema, while values are shown as hex',
+    { usual: partlyFramed, decoder: 'hex' },
+    withIdInHeader('\x08\x01\x12\x04K\xf6ln', 1, 0),
+    'city is not valid UTF-8',
+  ],
+])('reports poison whose header names %s', async (_, topic, poison, problem) => {
+  const { print } = await watchTopic(topic)
+  expect(topic.usual.map(print)).toEqual(['', ''])
+  expect(print(poison)).toContain(problem)
 })
