@@ -56,6 +56,7 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
   const { dedicatedWorkers: workers, scanOptions } = getWorkerPool(workbench)
   const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
   const histograms = createHistogramCache(Date.now)
+  const openTails = new Set<ParsedOf<'topicSet.tail'>>()
   // Reading from this computer downloads nothing.
   const withUsefulPlan = <Request extends ParsedOf<'topicSet.scan' | 'topicSet.stats'>>(request: Request): Request =>
     request.plan?.bytesMax !== undefined || isRemote(workbench, request.connection) ? request : { ...request, plan: undefined }
@@ -95,7 +96,14 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
       validateFilter(request.filter)
       return await callWithinLimit(acquireJobSlot, () => workers.call('records.testFilter', request, signal))
     },
-    'topicSet.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamSetTail(workers, request, signal)),
+    async *'topicSet.tail'(request, { signal }) {
+      openTails.add(request)
+      try {
+        yield* streamWithinLimit(acquireTailSlot, () => streamSetTail(workers, request, signal))
+      } finally {
+        openTails.delete(request)
+      }
+    },
     'records.tail': (request, { signal }) =>
       streamWithinLimit(acquireTailSlot, () => tailOneTopic(request, setRequest => streamSetTail(workers, setRequest, signal))),
     async 'records.histogram'(request, { signal }) {
@@ -104,8 +112,8 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
       // bound. `topicDetails` remembers that for the other views.
       const onTransactionMarker = topicDetails.noteMarker
       const histogram = await computeHistogram(histogramClient, request, signal, onTransactionMarker, histograms)
-      // A scan is likely to follow, so its worker is started now.
-      workers.prepare()
+      // A scan is likely to follow, so its worker is started now. Live refreshes its histogram for hours, and would keep that worker idle.
+      if (![...openTails].some(tail => namesTopic(tail, request))) workers.prepare()
       return histogram
     },
   }
@@ -176,6 +184,9 @@ async function callWithinLimit<Value>(acquireSlot: AcquireSlot, call: () => Prom
     releaseSlot()
   }
 }
+
+const namesTopic = (tail: ParsedOf<'topicSet.tail'>, { connection, topic }: ParsedOf<'records.histogram'>): boolean =>
+  tail.connection === connection && tail.topics.kind === 'names' && tail.topics.names.includes(topic)
 
 const isRemote = (workbench: Workbench, connection: string): boolean =>
   workbench.connections.get(connection).kind !== 'directory' && workbench.hostOf(connection) === undefined
