@@ -162,7 +162,11 @@ const commandTable = {
   },
   explain: {
     run: cell => runCli(cell, 'explain', topic, '--partition', '0', '--offset', '1', '--json'),
-    expectAnswer: ({ ui }, { stdout }) => expect(JSON.parse(stdout).row.value).toEqual(ui.explained),
+    expectAnswer({ ui }, { stdout }) {
+      const { row } = JSON.parse(stdout)
+      expect(row, stdout).not.toBeNull()
+      expect(row.value).toEqual(ui.explained)
+    },
   },
   compare: {
     run: cell => runCli(cell, 'compare', topic, 'mirror', ...compareFlags(cell)),
