@@ -53,7 +53,7 @@ export class PoisonWatch {
     return true
   }
 
-  /** Returns why the record is poison, or an empty string. Decodes no healthy JSON, Avro, Protobuf or text a second time. */
+  /** Returns why the record is poison, or an empty string. Only a suspect record gets the UI's whole check. */
   describe(record: LogRecord, key: DecodeResult, value: DecodeResult): string {
     const isSuspect = this.#isSuspect(record, 'key', key) || this.#isSuspect(record, 'value', value)
     return isSuspect ? describePoison(record, this.#decoding) : ''
