@@ -78,7 +78,7 @@ const cachedBundles = {
     else for (const bundle of bundles) await buildBundle(bundle)
     await buildCommonJs('src-main/local-cluster/brokers/broker-worker-start.ts', 'broker-worker.cjs')
     await buildCommonJs('src-main/records/scan-workers/scan-thread-start.ts', 'scan-thread.cjs')
-    await buildCommonJs('src-main/programs/cluster-thread.ts', 'cluster-thread.cjs')
+    await buildCommonJs('src-main/entry-points/cluster-thread.ts', 'cluster-thread.cjs')
   },
 }
 
@@ -98,15 +98,15 @@ const bundles: readonly Bundle[] = [
   { name: 'worker', source: 'src-main/api/workers/serve-worker.ts', groups: { start: /serve-worker\.ts$/ } },
   {
     name: 'scan',
-    source: 'src-main/programs/commands-code.ts',
+    source: 'src-main/entry-points/commands-code.ts',
     groups: { start: /(commands-code|own.records.(browse|stats))\.ts$/ },
     plugins: [onlyScanCommands],
     external: ['electron'],
   },
-  { name: 'scan-thread', source: 'src-main/programs/scan-thread-code.ts', groups: { start: /scan-thread-code\.ts$/ } },
+  { name: 'scan-thread', source: 'src-main/entry-points/scan-thread-code.ts', groups: { start: /scan-thread-code\.ts$/ } },
   {
     name: 'test-cluster',
-    source: 'src-main/programs/test-cluster-code.ts',
+    source: 'src-main/entry-points/test-cluster-code.ts',
     groups: {
       start: /(test-cluster-code|api.web.web-server)\.ts$/,
       calls: /(calls.dispatcher|audit-handler|reset-cluster|produce-records|wait-for-\w+)\.ts$/,
@@ -212,20 +212,20 @@ const parts = defineConfig({
       rollupOptions: {
         checks,
         input: {
-          index: 'src-main/programs/index.ts',
-          serve: 'src-main/programs/serve.ts',
-          up: 'src-main/programs/up.ts',
-          down: 'src-main/programs/down.ts',
-          scenario: 'src-main/programs/scenario.ts',
-          broker: 'src-main/programs/broker.ts',
-          'broker-with-api': 'src-main/programs/broker-with-api.ts',
-          export: 'src-main/programs/export.ts',
-          format: 'src-main/programs/format.ts',
-          open: 'src-main/programs/open.ts',
-          proxy: 'src-main/programs/proxy.ts',
+          index: 'src-main/entry-points/index.ts',
+          serve: 'src-main/entry-points/serve.ts',
+          up: 'src-main/entry-points/up.ts',
+          down: 'src-main/entry-points/down.ts',
+          scenario: 'src-main/entry-points/scenario.ts',
+          broker: 'src-main/entry-points/broker.ts',
+          'broker-with-api': 'src-main/entry-points/broker-with-api.ts',
+          export: 'src-main/entry-points/export.ts',
+          format: 'src-main/entry-points/format.ts',
+          open: 'src-main/entry-points/open.ts',
+          proxy: 'src-main/entry-points/proxy.ts',
           'proxy-thread': 'src-main/chaos/proxy/proxy-thread.ts',
-          help: 'src-main/programs/help.ts',
-          'kafka-commands': 'src-main/programs/kafka-commands.ts',
+          help: 'src-main/entry-points/help.ts',
+          'kafka-commands': 'src-main/entry-points/kafka-commands.ts',
           worker: 'src-main/api/workers/worker.ts',
           library: 'src-main/library/test-cluster/index.ts',
           client: 'src-main/library/client/index.ts',

@@ -13,11 +13,11 @@ import { defaultBrokers } from '../local-cluster/cluster-shape.ts'
 import { parseOpenTarget } from '../connections/open-target.ts'
 import { isObject } from '../shared/json/is-object.ts'
 import { tryReadJson } from '../settings/json-file.ts'
-import { dataDirectoryOf } from '../app/data-directory.ts'
-import { findOpenedProject } from '../app/opened-project.ts'
-import type { ResolvedProject } from '../app/project-options.ts'
-import type { ServeOptions } from '../app/serve-options.ts'
-import type { AppOptions, RunningApp } from '../app/running-app.ts'
+import { dataDirectoryOf } from '../startup/data-directory.ts'
+import { findOpenedProject } from '../startup/opened-project.ts'
+import type { ResolvedProject } from '../startup/project-options.ts'
+import type { ServeOptions } from '../startup/serve-options.ts'
+import type { AppOptions, RunningApp } from '../startup/running-app.ts'
 import { claimInstance, collectShowRequests } from './single-instance.ts'
 import { mainWindow, type MainWindow } from './main-window.ts'
 import { emptyMenus } from './menu.ts'
@@ -115,7 +115,7 @@ async function resolveLaunch(
   const flags = parseServeOptions(launch.args)
   if (flags.file === undefined && file === undefined) return { request: launch, cluster: flags }
   if (flags.file !== undefined && launch.open !== undefined) throw new UsageFailure('--file cannot be combined with open')
-  const { resolveProject } = await import('../app/project-options.ts')
+  const { resolveProject } = await import('../startup/project-options.ts')
   const cluster = await resolveProject({ ...flags, file: file ?? flags.file })
   // A second launch has the same options however it names the project.
   const args = splitLaunchArguments(launch.args).options.flatMap(option => (option.name === '--file' ? [] : option.args))

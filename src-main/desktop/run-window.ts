@@ -1,7 +1,7 @@
 // Connects the desktop app's open window to the menu bar, the update check, requests to show a cluster, and the handling of its closing.
 import { app, BrowserWindow, dialog } from 'electron'
 import type { PackageInfo } from '../base/process/installation.ts'
-import type { RunningApp } from '../app/running-app.ts'
+import type { RunningApp } from '../startup/running-app.ts'
 import { localConnection } from '../connections/connections.ts'
 import { localBrokerAddress } from '../local-cluster/cluster-ports.ts'
 import { isPortUsable } from '../local-cluster/port-choice.ts'

@@ -1,5 +1,5 @@
 import { app, dialog, shell } from 'electron'
-import type { ProjectStatus } from '../app/project-commands.ts'
+import type { ProjectStatus } from '../startup/project-commands.ts'
 import { printError } from '../base/process/process-end.ts'
 import { stopProjectProcess } from '../cli/own/project/down.ts'
 import { callProjectProcess } from '../cli/own/project/project-process.ts'

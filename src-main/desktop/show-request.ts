@@ -1,5 +1,5 @@
 import { messageOf } from '../base/process/process-end.ts'
-import type { RunningApp } from '../app/running-app.ts'
+import type { RunningApp } from '../startup/running-app.ts'
 import type { KnownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import type { ShowRequest } from './single-instance.ts'

@@ -7,8 +7,8 @@ import { summarizeGroup } from '../admin/groups/group-views.ts'
 import type { DiagnosedGroupSummary } from '../contract/views/groups.ts'
 import type { ListedSampledGroup } from '../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../sampling/connection-monitor.ts'
-import type { ConnectionFindings } from './diagnosis/collectors/connection-findings.ts'
-import { toListedTrend } from './diagnosis/groups/trend/lag-trend.ts'
+import type { ConnectionFindings } from '../diagnosis/collectors/connection-findings.ts'
+import { toListedTrend } from '../diagnosis/groups/trend/lag-trend.ts'
 
 export interface GroupListSources {
   readonly monitor: Pick<ConnectionMonitor, 'client' | 'sampler'>

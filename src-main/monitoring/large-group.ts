@@ -8,33 +8,12 @@ import { wholePartitionsMax } from '../contract/limits.ts'
 import type { GroupDetail } from '../contract/views/groups.ts'
 import type { ListedSampledGroup } from '../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../sampling/connection-monitor.ts'
+import { isAwaitingFirstSample } from '../sampling/groups/first-sample.ts'
 import type { GroupLag, GroupLagTracker } from '../sampling/groups/group-lag.ts'
 import type { DescribedGroup } from '../sampling/polling/probe.ts'
 import { summarizeGroup } from '../admin/groups/group-views.ts'
 import { abridgeDetail } from './abridged-group.ts'
-import { buildSampledDetail } from './diagnosis/collectors/sampled-detail.ts'
-
-/** Long enough for the next poll, which reads a group of ordinary size. */
-const firstSampleWithinMs = 1_200
-
-/** Waits briefly for the first sample of a group in a large cluster, which shows how many partitions it has. */
-export async function waitForFirstSample({ client, sampler }: ConnectionMonitor, group: string): Promise<void> {
-  const { clock } = client.env
-  const endMs = clock.monotonicMs() + firstSampleWithinMs
-  while (isAwaitingFirstSample({ sampler }, group) && clock.monotonicMs() < endMs)
-    await sampler.nextRound(endMs - clock.monotonicMs())
-}
-
-/** Whether the group is still waiting for its first sample. That only happens in a large cluster, which is sampled piece by piece. */
-function isAwaitingFirstSample({ sampler }: Pick<ConnectionMonitor, 'sampler'>, group: string): boolean {
-  const isLargeCluster = sampler.budget.isLimited
-  if (!isLargeCluster) return false
-  const hasLastPollSucceeded = sampler.now.value.failure === null
-  if (!hasLastPollSucceeded) return false
-  // The time is null if the sampler knows the group, but has not sampled it.
-  const sampledAtMs = sampler.group(group)?.now.asOfMs
-  return sampledAtMs === null
-}
+import { buildSampledDetail } from '../diagnosis/collectors/sampled-detail.ts'
 
 /** Whether the group has too many partitions to list them all. Those without a committed offset count too. */
 const isLarge = ({ lags, uncommitted }: GroupLag): boolean => lags.partitions.length + uncommitted.length > wholePartitionsMax

@@ -8,8 +8,8 @@ import { abortAfter } from '../base/scheduling/abort-after.ts'
 import type { Effect } from '../contract/views/changes.ts'
 import type { ConnectionMonitor } from '../sampling/connection-monitor.ts'
 import { formatDuration } from '../shared/text/numbers.ts'
-import type { CommitChunk, CommitEntry } from './past-lag/commits/commit-log-chunk.ts'
-import { readRecentChunks } from './past-lag/commits/commit-log.ts'
+import type { CommitChunk, CommitEntry } from '../sampling/past-lag/commits/commit-log-chunk.ts'
+import { readRecentChunks } from '../sampling/past-lag/commits/commit-log.ts'
 
 /** Covers two commits of a job that takes a checkpoint every 15 minutes. */
 const periodMs = 1_800_000

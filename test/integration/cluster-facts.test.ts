@@ -35,7 +35,7 @@ function clientOf({ onTestFinished }: TestContext, bootstrap: string) {
 const create = ({ call, connection }: WorkbenchInProcess, topic: string, assignment: number[][], minInSync = 1) =>
   call('topics.create', { connection, topic, partitions: 1, assignment, configs: { 'min.insync.replicas': String(minInSync) } })
 
-// The words for each situation are in the tables of test/unit/monitoring/diagnosis/cluster.
+// The words for each situation are in the tables of test/unit/diagnosis/cluster.
 describe.concurrent('the collected state of a real cluster', () => {
   it('show what follows from a stopped broker, and nothing once it is back', async context => {
     const { bench, host, said } = await localCluster(context, 3)

@@ -7,7 +7,7 @@ import { createTopics, deleteTopics } from '../../broker-core/client/admin/topic
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { prepareContents } from '../../src-main/app/contents/prepare-contents.ts'
+import { prepareContents } from '../../src-main/startup/contents/prepare-contents.ts'
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { batchAt, topicOf, writeBundle } from '../helpers/data/slices.ts'
 import { orderSchema, prepareProject } from '../helpers/app/project-contents.ts'

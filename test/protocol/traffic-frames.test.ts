@@ -4,7 +4,7 @@ import { unlessMalformed } from '../../broker-core/kafka/base/bytes/wire-format-
 import { decodeRequest, decodeResponse } from '../../broker-core/kafka/protocol/frames.ts'
 import { apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
 import { mergeActivity } from '../../broker-core/traffic/client-activity.ts'
-import { doctorFindings } from '../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
+import { doctorFindings } from '../../src-main/diagnosis/clients/diagnose-clients.ts'
 import { createFakeTraffic } from '../helpers/fakes/fake-traffic.ts'
 import { type FrameSample, recordedFrames } from '../helpers/data/frame-samples.ts'
 

@@ -8,14 +8,14 @@ import { ownCommands } from '../../src-main/setup/flags.mjs'
 const commandTable = 'src-main/cli/commands.ts'
 /** Parses the arguments and opens the clients of every command in the table. */
 const commandRunner = 'src-main/cli/run-command.ts'
-const cliFile = /^src-main\/(cli|programs)\//
+const cliFile = /^src-main\/(cli|entry-points)\//
 const commandLoader = /^ +'?([\w-]+)'?: (?:\{\n.*usage:.*\n.*summary:.*\n +load: )?async \(\) => \(await import\('(.+?)'\)/gm
 const startsBuiltCli = /kafka-commands(\.js)?'|brokerbench\.mjs/
 /** Most tests get their cluster from these through a helper, which does not make them tests of these commands. */
 const clusterCommands = ['serve', 'open', 'broker']
 
 /** The entry of each command that is a program of its own. */
-export const programs = new Map(Object.keys(ownCommands).map(name => [name, `src-main/programs/${name}.ts`]))
+export const programs = new Map(Object.keys(ownCommands).map(name => [name, `src-main/entry-points/${name}.ts`]))
 
 /**
  * Returns the entry of every command, by its name.

@@ -16,7 +16,7 @@ const boundaries: Readonly<Record<string, string>> = {
   'src-main/desktop/deb-update.ts': 'electron-updater',
   'src-main/desktop/updates.ts': 'electron-updater',
   'src-main/formats/decoders/schemas/json-validator.ts': 'the JSON Schema validator',
-  'src-main/monitoring/diagnosis/clients/specific-causes.ts': 'a broker, since Kafka has no codes for these heartbeat rejections',
+  'src-main/diagnosis/clients/specific-causes.ts': 'a broker, since Kafka has no codes for these heartbeat rejections',
   'src-main/records/schema-check/': 'a schema registry',
   'src-main/shared/json/syntax-error.ts': 'V8',
   'src-main/transfer/slices/bundle/bundle-archive.ts': 'yauzl',

@@ -83,7 +83,9 @@ describe('imports', () => {
   it('only src-main/desktop imports electron', () => {
     const files = sourceFiles(['src-main', 'src-renderer', 'broker-core']).filter(file => importsOf(file).includes('electron'))
     expect(
-      files.map(file => file.path).filter(path => !path.startsWith('src-main/desktop/') && path !== 'src-main/programs/index.ts'),
+      files
+        .map(file => file.path)
+        .filter(path => !path.startsWith('src-main/desktop/') && path !== 'src-main/entry-points/index.ts'),
     ).toEqual([])
   })
 
@@ -91,7 +93,7 @@ describe('imports', () => {
     const guarded = ['api/workers/sources.ts', 'cli/connection/connect.ts', 'connections/clusters.ts']
     // The first only reads metadata, and the second reads a log directory.
     const readers = ['connections/test-connection.ts', 'transfer/slices/directory-client.ts']
-    const folders = ['api', 'cli', 'connections', 'records', 'sampling', 'transfer'].map(name => `src-main/${name}`)
+    const folders = ['api', 'cli', 'connections', 'masking', 'records', 'sampling', 'transfer'].map(name => `src-main/${name}`)
     const creators = sourceFiles(folders).filter(file => importsOf(file).includes('broker-core/client/connect-cluster.ts'))
     expect(creators.map(file => file.path.replace('src-main/', '')).sort()).toEqual([...guarded, ...readers].sort())
   })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { sourceFiles } from '../helpers/project/source-files.ts'
 
 /** The code that the simulation runs in virtual time. */
-const servicesWithPorts = ['src-main/sampling', 'src-main/monitoring', 'src-main/library/test-cluster']
+const servicesWithPorts = ['src-main/sampling', 'src-main/diagnosis', 'src-main/monitoring', 'src-main/library/test-cluster']
 /** These keep a real thread alive or end it. */
 const threadOwners = ['src-main/library/test-cluster/connect-thread.ts', 'src-main/library/test-cluster/library-cluster.ts']
 

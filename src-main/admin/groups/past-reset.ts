@@ -1,16 +1,9 @@
 // Plans a reset to the offsets that a group had committed at some time. A partition for which that offset is unknown does not change.
-import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { ResetPlan, ResetRow } from '../../contract/views/resets.ts'
+import type { PastOffsets } from '../../sampling/past-lag/commits/commit-log.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { planResetRow, type ResetPartition } from './reset-plan.ts'
-
-/** A group's committed offsets at one moment. */
-export interface PastOffsets {
-  readonly offsets: readonly (TopicPartition & { readonly offset: number | 'none' | 'unknown' })[]
-  /** Sentences that explain the unknown offsets. */
-  readonly reasons: readonly string[]
-  readonly remainingBytes: number | null
-}
 
 export function planPastReset(
   partitions: readonly ResetPartition[],

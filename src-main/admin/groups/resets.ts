@@ -11,7 +11,8 @@ import { nextRecordTime } from '../../records/reading/next-record-time.ts'
 import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
 import { type GroupOffset, openGroupOffsets } from './open-group-offsets.ts'
-import { type PastOffsets, planPastReset } from './past-reset.ts'
+import type { PastOffsets } from '../../sampling/past-lag/commits/commit-log.ts'
+import { planPastReset } from './past-reset.ts'
 
 /** For this many partitions, the preview also shows the timestamp of the record at the new offset. Each one costs a fetch. */
 const rowsWithTimeMax = 200

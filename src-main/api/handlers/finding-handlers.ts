@@ -5,10 +5,10 @@ import { FailureError } from '../../contract/failure.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { localConnection } from '../../connections/connections.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
-import { ConnectionFindings } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
-import type { RecordSources } from '../../monitoring/diagnosis/collectors/record-inspector.ts'
+import { ConnectionFindings } from '../../diagnosis/collectors/connection-findings.ts'
+import type { RecordSources } from '../../diagnosis/collectors/record-inspector.ts'
 import { abridgeDiagnosis } from '../../monitoring/abridged-group.ts'
-import { createDiagnosisUpdates } from '../../monitoring/diagnosis/diagnosis-updates.ts'
+import { createDiagnosisUpdates } from '../../diagnosis/diagnosis-updates.ts'
 import { describeLargeGroup } from '../../monitoring/large-group.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { findRegistryAddress, resolveTimeZone } from '../worker-pool.ts'
@@ -87,7 +87,7 @@ const createRecordSources = (
 
 /** Loads its code on first use, because a test cluster needs findings but no explanations. */
 async function explain(workbench: Workbench, { connection, ...subject }: ParsedOf<'findings.explain'>, signal: AbortSignal) {
-  const { collectExplanations } = await import('../../monitoring/diagnosis/explanations/collect-explanations.ts')
+  const { collectExplanations } = await import('../../diagnosis/explanations/collect-explanations.ts')
   const host = workbench.hostOf(connection)
   return await collectExplanations(subject, {
     monitor: workbench.monitors.of(connection),

@@ -2,8 +2,8 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { limitPartitions } from '../../shared/lag-partitions.ts'
 import { listFetchLags } from '../../monitoring/applications/fetch-lags.ts'
-import { loadAccount, loadPastLag, loadWaitingRecords, watchPastLag } from '../../monitoring/past-lag/past-lag.ts'
-import { rebuildHistory } from '../../monitoring/past-lag/rebuild-history.ts'
+import { loadAccount, loadPastLag, loadWaitingRecords, watchPastLag } from '../../sampling/past-lag/past-lag.ts'
+import { rebuildHistory } from '../../sampling/past-lag/rebuild-history.ts'
 import type { Workbench } from '../workbench.ts'
 
 type LagCall =

@@ -4,7 +4,7 @@
 // - Each connection has a *monitor*, whose *sampler* polls the cluster for its topics, groups and offsets.
 import type { HandlersOf, Caller } from '../../base/calls/handlers.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { clientName } from '../../monitoring/diagnosis/libraries.ts'
+import { clientName } from '../../diagnosis/libraries.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ApplicationMap } from '../../contract/views/applications.ts'
 import type { ObservedTraffic } from '../../monitoring/applications/application-map.ts'

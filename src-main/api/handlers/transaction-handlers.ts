@@ -3,7 +3,7 @@ import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { abortHanging, fetchTransactionList } from '../../admin/transactions/open-transactions.ts'
 import { fetchTransactionBatches } from '../../admin/transactions/transaction-batches.ts'
 import { watchTransactionSteps } from '../../admin/transactions/transaction-steps.ts'
-import { waitForFreshSample } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
+import { waitForFreshSample } from '../../diagnosis/collectors/connection-findings.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Workbench } from '../workbench.ts'
 

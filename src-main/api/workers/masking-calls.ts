@@ -1,7 +1,7 @@
 // Masking replaces the private values in records with pseudonyms. These calls propose which fields to mask, and preview the result.
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { maskingSecret } from '../../settings/masking-secret.ts'
-import { previewMasking, proposeMasking } from '../../transfer/masking/preview-masking.ts'
+import { previewMasking, proposeMasking } from '../../masking/preview-masking.ts'
 import { openMaskSource } from '../../transfer/slices/slice-mask.ts'
 import { planTopics, toSliceSelection } from '../../transfer/slices/plan-slice.ts'
 import type { WorkerContext } from './worker-context.ts'

@@ -3,7 +3,7 @@ import { comparePartitions, partitionName } from '../../../broker-core/kafka/mod
 import { sumUpGroupPartitions } from '../../admin/groups/group-partitions.ts'
 import { knownRecords } from '../../contract/lag.ts'
 import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../contract/views/groups.ts'
-import { diagnoseGroup } from '../../monitoring/diagnosis/groups/diagnose-group.ts'
+import { diagnoseGroup } from '../../diagnosis/groups/diagnose-group.ts'
 import { formatVerdict, toShownState, waitForDiagnosis } from '../own/group-diagnosis.ts'
 import { summarizeHistory, toJsonPeak, toJsonPoint, toJsonSummary } from '../own/lag/history-output.ts'
 import { parseHistoryRange, readGroupHistory } from '../own/lag/read-history.ts'

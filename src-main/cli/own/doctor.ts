@@ -6,7 +6,7 @@ import { findingIds } from '../../contract/finding-catalogue.ts'
 import { createIgnoreFilter } from '../../contract/ignored-findings.ts'
 import { everydayQuestions, observationIds } from '../../contract/views/explanations.ts'
 import { withoutSuspects } from '../../shared/wording/suspects-text.ts'
-import { explanationRules } from '../../monitoring/diagnosis/explanations/explain.ts'
+import { explanationRules } from '../../diagnosis/explanations/explain.ts'
 import {
   type FindingsTextOptions,
   formatExplanation,

@@ -3,7 +3,7 @@
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { parseAddressMapping } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { faultMaxMs, parseFaultTimeMs } from '../../../broker-core/traffic/faults/fault.ts'
-import type { ServeOptions } from '../../app/serve-options.ts'
+import type { ServeOptions } from '../../startup/serve-options.ts'
 import { isHostName, isSingleAddress } from '../../local-cluster/security/host-name.ts'
 import { parseListenerOptions } from '../../local-cluster/security/listener-options.ts'
 import type { DeclaredTopic } from '../../settings/project/cluster-description.ts'

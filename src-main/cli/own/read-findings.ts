@@ -2,7 +2,7 @@
 import { messageOf } from '../../base/process/process-end.ts'
 import type { Explanations } from '../../contract/views/explanations.ts'
 import type { DiagnosisScope, Finding, SampledScope, UnconfirmedFinding } from '../../contract/views/findings.ts'
-import type { ExplanationRequest } from '../../monitoring/diagnosis/explanations/subjects.ts'
+import type { ExplanationRequest } from '../../diagnosis/explanations/subjects.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'

@@ -1,7 +1,7 @@
 import type { HttpApi } from '../../api/control/http-api.ts'
 import type { WebServer } from '../../api/web/web-server.ts'
-import type { ReadyFields } from '../../app/project-commands.ts'
-import type { RunningApp } from '../../app/running-app.ts'
+import type { ReadyFields } from '../../startup/project-commands.ts'
+import type { RunningApp } from '../../startup/running-app.ts'
 import { securedBootstrapOf } from '../../local-cluster/cluster-shape.ts'
 
 interface StartedServices {

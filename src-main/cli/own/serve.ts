@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { ServeOptions } from '../../app/serve-options.ts'
+import type { ServeOptions } from '../../startup/serve-options.ts'
 import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/brokers/broker-thread.ts'
 import { defaultBrokers } from '../../local-cluster/cluster-shape.ts'
 import { UsageFailure } from '../shell/failure.ts'

@@ -1,6 +1,6 @@
 import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { RunningApp } from '../../app/running-app.ts'
+import type { RunningApp } from '../../startup/running-app.ts'
 import { bridgeTo, type CallContext, type HandlersOf } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'

@@ -5,7 +5,7 @@
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { knownRecords } from '../../contract/lag.ts'
 import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
-import { clientName } from '../diagnosis/libraries.ts'
+import { clientName } from '../../diagnosis/libraries.ts'
 
 /** A use that is still being filled in. Its lag is in `total`, from which `build` derives the deprecated number `lag`. */
 export type MutableTopicUse = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }

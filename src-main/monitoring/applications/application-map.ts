@@ -7,11 +7,11 @@ import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { ApplicationMap } from '../../contract/views/applications.ts'
-import { isBrokerbenchClient } from '../diagnosis/libraries.ts'
+import { isBrokerbenchClient } from '../../diagnosis/libraries.ts'
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
 import { ApplicationMapBuilder, type MutableTopicUse } from './application-map-builder.ts'
-import { ApplicationModel, type GroupLink, toEvidence } from './application-model.ts'
-import { isStreamsThreadClient } from './client-ids.ts'
+import { ApplicationModel, type GroupLink, toEvidence } from '../../diagnosis/application-model.ts'
+import { isStreamsThreadClient } from '../../diagnosis/client-ids.ts'
 
 /** The client activity that the local brokers have observed. */
 export interface ObservedTraffic {

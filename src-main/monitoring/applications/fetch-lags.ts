@@ -6,9 +6,9 @@ import type { Position } from '../../../broker-core/traffic/consuming/positions.
 import { sumLags, toLag } from '../../contract/lag.ts'
 import type { FetchLag } from '../../contract/views/groups.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
-import { clientName, isBrokerbenchClient } from '../diagnosis/libraries.ts'
-import { modelApplications } from './application-model.ts'
-import { findGroupInClientId, parseStreamsClientId } from './client-ids.ts'
+import { clientName, isBrokerbenchClient } from '../../diagnosis/libraries.ts'
+import { modelApplications } from '../../diagnosis/application-model.ts'
+import { findGroupInClientId, parseStreamsClientId } from '../../diagnosis/client-ids.ts'
 
 /** A new member is left out for this long, because it usually makes its first commit within that time. */
 const firstCommitWithinMs = 10_000

@@ -8,8 +8,8 @@ import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import type { ObservedMember } from '../../../broker-core/traffic/groups/members.ts'
 import type { ProducedTopic } from '../../../broker-core/traffic/producing/produced-topics.ts'
 import type { ObservedApplication, ObservedKey, ObservedThread } from '../../admin/groups/topology/evidence.ts'
-import { modelApplications } from './application-model.ts'
-import { parseStreamsClientId } from './client-ids.ts'
+import { modelApplications } from '../../diagnosis/application-model.ts'
+import { parseStreamsClientId } from '../../diagnosis/client-ids.ts'
 
 /** Limits the sampled keys of a topic that has many producers. */
 const keysPerTopicMax = 128

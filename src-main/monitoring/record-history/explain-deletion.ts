@@ -5,7 +5,7 @@ import { locateOffsetInRun, type Period } from '../../../broker-core/traffic/rec
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
-import { clientName } from '../diagnosis/libraries.ts'
+import { clientName } from '../../diagnosis/libraries.ts'
 import { attributeToClient, createEvent, type RecordEvidence } from './record-evidence.ts'
 
 /** The result is unknown while the response is pending, or if its error code leaves open what was deleted. */

@@ -5,7 +5,7 @@
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
-import { formatSeconds, joinSentences } from '../diagnosis/wording.ts'
+import { formatSeconds, joinSentences } from '../../diagnosis/wording.ts'
 import { describeFetches } from './deliveries/delivery-events.ts'
 import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
 import type { GroupObservation } from './observe-group.ts'

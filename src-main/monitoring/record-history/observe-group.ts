@@ -4,7 +4,7 @@
 // The brokers only know that they have sent a Fetch *response* whose offsets included the record, and on which connection (`fetcher`).
 // A Fetch request names no group, so other evidence has to tie a response to this group. Such a response is called a *delivery*.
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
-import { clientName } from '../diagnosis/libraries.ts'
+import { clientName } from '../../diagnosis/libraries.ts'
 import { findCommitPast, isPast } from './commit-series.ts'
 import { attributeDeliveries, type GroupDelivery } from './deliveries/attribute-deliveries.ts'
 import { findProducedMs, type ObservedRecord } from './deliveries/observed-record.ts'

@@ -5,7 +5,7 @@ import type { Period } from '../../../broker-core/traffic/record-history/offset-
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import type { OffsetJump } from '../../sampling/groups/offset-resets.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
-import { clientName, isBrokerbenchClient } from '../diagnosis/libraries.ts'
+import { clientName, isBrokerbenchClient } from '../../diagnosis/libraries.ts'
 import { type CommitSeries, findCommitPast, isPast, noCommittedOffset, nonMemberId, type PassingCommit } from './commit-series.ts'
 import type { ObservedRecord } from './deliveries/observed-record.ts'
 import { limitEvents } from './deliveries/delivery-events.ts'

@@ -9,7 +9,7 @@ import type { RejectedBatch } from '../../../broker-core/traffic/record-history/
 import { isFailedRead } from '../../contract/coverage.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { HistoryEvent, RecordOutcome } from '../../contract/views/record-history.ts'
-import { clientName } from '../diagnosis/libraries.ts'
+import { clientName } from '../../diagnosis/libraries.ts'
 import { describeUnexplainedDeletion, explainDeletion, findDeletedByMs } from './explain-deletion.ts'
 import { findRejection, listRejections } from './find-rejection.ts'
 import { attributeToClient, createEvent, type LogAtOffset, type RecordEvidence } from './record-evidence.ts'

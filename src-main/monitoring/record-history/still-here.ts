@@ -9,7 +9,7 @@ import type { RecordHistory } from '../../contract/views/record-history.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { formatCount, formatDuration, plural } from '../../shared/text/numbers.ts'
 import { explainCompactionDelay, explainExpiredSegment, generalCleanupDelays } from '../../shared/wording/cleanup-delays.ts'
-import { joinSentences } from '../diagnosis/wording.ts'
+import { joinSentences } from '../../diagnosis/wording.ts'
 import { findNewest, type SearchSources } from './find-newest.ts'
 
 type Request = ParsedOf<'records.explain'>

@@ -10,8 +10,8 @@ import type {
   RecordedMessageView,
   RecordedRequestView,
 } from '../../contract/views/requests.ts'
-import { stripBidiControls } from '../diagnosis/wording.ts'
-import { isBrokerbenchClient, libraryText } from '../diagnosis/libraries.ts'
+import { stripBidiControls } from '../../diagnosis/wording.ts'
+import { isBrokerbenchClient, libraryText } from '../../diagnosis/libraries.ts'
 import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import { apisByKey, knownApis } from '../../../broker-core/kafka/protocol/registry.ts'
 import { decodeFields } from '../../../broker-core/traffic/recording/fields.ts'

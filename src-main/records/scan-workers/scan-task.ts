@@ -55,7 +55,7 @@ export interface TaskDefinition<Settings, Output> {
   create(settings: Settings): ScanTask<Output>
 }
 
-/** Defines a task that worker threads can run, once it is listed in `programs/scan-thread-code.ts`. */
+/** Defines a task that worker threads can run, once it is listed in `entry-points/scan-thread-code.ts`. */
 export const defineTask = <Settings, Output>(
   name: string,
   create: (settings: Settings) => ScanTask<Output>,

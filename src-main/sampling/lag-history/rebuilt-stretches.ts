@@ -1,4 +1,4 @@
-// Stores the lag that `monitoring/past-lag` has rebuilt. The stretches of one request are one segment file, which never changes. The key of
+// Stores the lag that `sampling/past-lag` has rebuilt. The stretches of one request are one segment file, which never changes. The key of
 // each series is the JSON of the stretch's other fields.
 import { createHash } from 'node:crypto'
 import { isComplete, knownRecords, toEstimate, toTotalLag } from '../../contract/lag.ts'

@@ -5,7 +5,7 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { WriteTarget } from '../../records/produce/write-check/topic-usage.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
-import type { Masker } from '../masking/masker.ts'
+import type { Masker } from '../../masking/masker.ts'
 import type { RecordSelection } from '../../records/search/record-selection.ts'
 import type { Coverage } from '../../contract/coverage.ts'
 

@@ -15,7 +15,7 @@ import { checkCopy } from './check-copy.ts'
 import { checkCopiedRecords } from './check-records.ts'
 import { assertSameClusters, type CopyWriteState, startCopyWriting } from './start-copy-writing.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
-import { describeKeptValues } from '../masking/reports/kept-values.ts'
+import { describeKeptValues } from '../../masking/reports/kept-values.ts'
 import { toCoverage } from '../../shared/gaps.ts'
 
 export interface CopyReports {

@@ -22,7 +22,7 @@ import { createBundleWriter } from './bundle/bundle-writer.ts'
 import { createStagingWriter } from './bundle/staged-slice.ts'
 import { fileExists } from '../../base/files/file-errors.ts'
 import { buildTablesOfContents, type MaskReporting, type TablesOfContents } from './tables-of-contents.ts'
-import { describeKeptValues } from '../masking/reports/kept-values.ts'
+import { describeKeptValues } from '../../masking/reports/kept-values.ts'
 import { writeTopics } from './write-topics.ts'
 
 export interface SliceRequest extends SliceSelection, SliceRateLimits, Pick<ParsedOf<'slices.take'>, 'groups'> {}

@@ -5,7 +5,7 @@ import type { Finding, PartitionPosition } from '../../../src-main/contract/view
 import type { RecordHistory } from '../../../src-main/contract/views/record-history.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import type { ClusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
-import type { ConnectionFindings } from '../../../src-main/monitoring/diagnosis/collectors/connection-findings.ts'
+import type { ConnectionFindings } from '../../../src-main/diagnosis/collectors/connection-findings.ts'
 import { collectEvidence } from '../../../src-main/monitoring/record-history/collect-evidence.ts'
 import { buildRecordHistory } from '../../../src-main/monitoring/record-history/build-history.ts'
 import { scan } from '../../../src-main/records/search/scan-loop.ts'

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { prepareContents } from '../../../src-main/app/contents/prepare-contents.ts'
+import { prepareContents } from '../../../src-main/startup/contents/prepare-contents.ts'
 import { readProject } from '../../../src-main/settings/project/read-project.ts'
 
 export const orderSchema = (...fields: object[]): string =>

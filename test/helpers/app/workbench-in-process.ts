@@ -16,7 +16,7 @@ import { registryAccess } from '../../../src-main/local-cluster/security/registr
 import type { Volume } from '../../../src-main/local-cluster/snapshots/linked-copy.ts'
 import type { CallName, InputOf, ItemOf, OutputOf, StreamName } from '../../../src-main/contract/contract.ts'
 import { bridgeTo } from '../../../src-main/base/calls/handlers.ts'
-import { openLocalRegistry } from '../../../src-main/app/local-registry.ts'
+import { openLocalRegistry } from '../../../src-main/startup/local-registry.ts'
 import { deferred } from '../../../src-main/base/scheduling/async.ts'
 import { newNotices } from '../../../src-main/base/notices.ts'
 import { sessionSecrets } from '../../../src-main/settings/secret-store.ts'

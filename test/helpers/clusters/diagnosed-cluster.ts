@@ -5,7 +5,7 @@ import { FaultList, type Faults } from '../../../broker-core/traffic/faults/faul
 import { RequestFaults } from '../../../broker-core/traffic/faults/request-faults.ts'
 import { mergeActivity, type ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
-import { doctorFindings } from '../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
+import { doctorFindings } from '../../../src-main/diagnosis/clients/diagnose-clients.ts'
 import { type InProcessCluster, startCluster } from './in-process-cluster.ts'
 import { steadyEnv } from '../waiting/steady-env.ts'
 

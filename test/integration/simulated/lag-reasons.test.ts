@@ -1,4 +1,4 @@
-// Covers: src-main/monitoring/diagnosis/groups/
+// Covers: src-main/diagnosis/groups/
 import { expect, it } from 'vitest'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'

@@ -6,7 +6,7 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { Stall } from '../../../src-main/contract/views/groups.ts'
-import { rebuildHistory } from '../../../src-main/monitoring/past-lag/rebuild-history.ts'
+import { rebuildHistory } from '../../../src-main/sampling/past-lag/rebuild-history.ts'
 import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 import { playWithWorkbench, waitForRealWork } from '../../helpers/simulation/simulated-workbench.ts'
 

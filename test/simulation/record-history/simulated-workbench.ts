@@ -7,7 +7,7 @@ import type { RecordHistory } from '../../../src-main/contract/views/record-hist
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import type { BrokerHandle } from '../../../src-main/local-cluster/brokers/broker-runner.ts'
 import type { BrokersTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
-import { GroupFindings } from '../../../src-main/monitoring/diagnosis/collectors/group-findings.ts'
+import { GroupFindings } from '../../../src-main/diagnosis/collectors/group-findings.ts'
 import { collectEvidence } from '../../../src-main/monitoring/record-history/collect-evidence.ts'
 import { buildRecordHistory } from '../../../src-main/monitoring/record-history/build-history.ts'
 import { scan } from '../../../src-main/records/search/scan-loop.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
-import { createPrivateDirectory } from '../../../src-main/app/data-directory.ts'
+import { createPrivateDirectory } from '../../../src-main/startup/data-directory.ts'
 import { reopenInput } from '../../../src-main/desktop/run-command.ts'
 import { usedMemory } from '../../../src-main/desktop/used-memory.ts'
 

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { findOpenedProject } from '../../../src-main/app/opened-project.ts'
+import { findOpenedProject } from '../../../src-main/startup/opened-project.ts'
 import { parseLaunchRequest } from '../../../src-main/desktop/launch-request.ts'
 import { newDataFolder, removeDataFolder } from '../../helpers/app/serve-process.ts'
 

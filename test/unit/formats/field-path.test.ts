@@ -7,7 +7,7 @@ import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../src-main/formats/log-record.ts'
 import { rowColumns } from '../../../src-main/records/messages/row-columns.ts'
 import { recordFilter } from '../../../src-main/records/search/filters/record-filter.ts'
-import { maskedValue } from '../transfer/masking/masked.ts'
+import { maskedValue } from '../masking/masked.ts'
 
 const json = JSON.stringify({
   id: 'secret01',

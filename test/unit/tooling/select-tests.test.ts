@@ -139,7 +139,7 @@ const cliSources: Record<string, string> = {
     .map(name => `  ${name}: async () => (await import('./${name}.ts')).run`)
     .join('\n'),
   'src-main/cli/lag.ts': "import './lag-table.ts'",
-  'src-main/programs/up.ts': "import '../cli/project.ts'",
+  'src-main/entry-points/up.ts': "import '../cli/project.ts'",
 }
 
 it.each<[string, string[], string[]]>([
@@ -147,9 +147,9 @@ it.each<[string, string[], string[]]>([
   ['cli/browse.ts', [browseTest], []],
   ['cli/project.ts', [upTest], []],
   ['cli/options.ts', [browseTest], [lagTest, javaTest]],
-  ['programs/serve.ts', [], []],
+  ['entry-points/serve.ts', [], []],
 ])('in the CLI, a change to %s selects %j and defers %j', (path, selected, deferred) => {
-  const graph = new ImportGraph([...cliTests, 'src-main/programs/up.ts'], file => cliSources[file] ?? '')
+  const graph = new ImportGraph([...cliTests, 'src-main/entry-points/up.ts'], file => cliSources[file] ?? '')
   expect(selectTests([`src-main/${path}`], cliTests, graph)).toMatchObject({ selected, deferred })
 })
 

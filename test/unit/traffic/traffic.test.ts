@@ -14,7 +14,7 @@ import { leaveGroup } from '../../../broker-core/kafka/protocol/messages/13-leav
 import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/76-share-group-heartbeat.ts'
 import { syncGroup } from '../../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
-import { doctorFindings } from '../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
+import { doctorFindings } from '../../../src-main/diagnosis/clients/diagnose-clients.ts'
 import { type FakeConnection, createFakeTraffic } from '../../helpers/fakes/fake-traffic.ts'
 
 const member = { groupId: 'billing', memberId: 'm-1' }

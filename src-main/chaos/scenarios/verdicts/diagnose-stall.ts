@@ -4,7 +4,7 @@
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, producerIdOf, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { adviceFor } from '../../../monitoring/diagnosis/error-table.ts'
+import { adviceFor } from '../../../diagnosis/error-table.ts'
 import type { LikelyBug } from '../../../contract/views/scenarios.ts'
 import { likelyBugs, listCandidates } from './likely-bugs.ts'
 import {

@@ -1,7 +1,7 @@
 // A scenario tests an application by injecting faults, and ends with a verdict. On an overloaded machine, a correct application can fail
 // with a timeout. This file detects such an overload, and changes the verdict from failed (`missed`) to inconclusive.
 import { cpus, loadavg } from 'node:os'
-import { formatSeconds } from '../../../monitoring/diagnosis/wording.ts'
+import { formatSeconds } from '../../../diagnosis/wording.ts'
 import { inconclusive, type ScenarioVerdict } from './verdict.ts'
 
 export interface LoadSample {

@@ -11,7 +11,7 @@ import {
   unknownLag,
 } from '../../../contract/lag.ts'
 import type { LagSample } from '../../../contract/views/groups.ts'
-import { rateWindowMinMs } from '../../../monitoring/past-lag/moments.ts'
+import { rateWindowMinMs } from '../../../sampling/past-lag/moments.ts'
 import { findHighest } from '../../../sampling/lag-history/lag-series.ts'
 import { formatDuration, unknownText } from '../../../shared/text/numbers.ts'
 import { formatRecordTime } from '../../../shared/time/record-time.ts'

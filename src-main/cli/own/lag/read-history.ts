@@ -1,6 +1,6 @@
 // Reads a group's past lag for `lag --since` and MCP.
 import type { PastLag, TimeRange } from '../../../contract/views/past-lag.ts'
-import type { HistoryRequest } from '../../../monitoring/past-lag/rebuild-history.ts'
+import type { HistoryRequest } from '../../../sampling/past-lag/rebuild-history.ts'
 import type { ViewClock } from '../../../shared/fields/saved-view.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
 import { UsageFailure } from '../../shell/failure.ts'

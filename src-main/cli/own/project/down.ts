@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { findUserDirectory } from '../../../app/data-directory.ts'
+import { findUserDirectory } from '../../../startup/data-directory.ts'
 import { projectDataDirectory } from '../../../settings/project/find-project.ts'
 import { rejectForeignProjectData } from '../../../settings/project/project-data.ts'
 import { ownCommands } from '../../../setup/flags.mjs'

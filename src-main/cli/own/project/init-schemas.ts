@@ -1,5 +1,5 @@
 // Reads the latest version of each subject for `init`, together with the versions that those refer to.
-import { prepareContents } from '../../../app/contents/prepare-contents.ts'
+import { prepareContents } from '../../../startup/contents/prepare-contents.ts'
 import { messageOf } from '../../../base/process/process-end.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { HttpError } from '../../../connections/http/http-error.ts'

@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ProjectStatus, ReadyFields } from '../../../app/project-commands.ts'
-import type { ServeOptions } from '../../../app/serve-options.ts'
+import type { ProjectStatus, ReadyFields } from '../../../startup/project-commands.ts'
+import type { ServeOptions } from '../../../startup/serve-options.ts'
 import { isNewer } from '../../../base/process/installation.ts'
 import { printError } from '../../../base/process/process-end.ts'
 import { readRunningFile, undefinedOnError } from '../../connection/control-client.ts'
@@ -38,7 +38,7 @@ export async function stopOlderRelease(
     return undefined
   }
   // A mistake in a schema or a seed is reported while the cluster is still running.
-  const { resolveProject } = await import('../../../app/project-options.ts')
+  const { resolveProject } = await import('../../../startup/project-options.ts')
   await resolveProject({ ...options, brokers: options.brokers ?? parseUpOptions(plan.kept).brokers })
   printError(`Restarting the cluster with Brokerbench ${ownVersion}, because it is running ${version}…`)
   if (plan.kept.length > 0) printError(`It keeps its flags: ${formatFlags(plan.kept)}`)

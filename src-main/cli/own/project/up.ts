@@ -1,10 +1,16 @@
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { DiskLock } from '../../../../broker-core/kafka/env/disk.ts'
-import { createPrivateDirectory, findUserDirectory } from '../../../app/data-directory.ts'
-import { describeUndo, differenceTitle, explainNoRoomForFresh, freshAdvice, strictFailure } from '../../../app/project-advice.ts'
-import type { AppliedProject, FreshProject, ProjectStatus } from '../../../app/project-commands.ts'
-import type { ServeOptions } from '../../../app/serve-options.ts'
+import { createPrivateDirectory, findUserDirectory } from '../../../startup/data-directory.ts'
+import {
+  describeUndo,
+  differenceTitle,
+  explainNoRoomForFresh,
+  freshAdvice,
+  strictFailure,
+} from '../../../startup/project-advice.ts'
+import type { AppliedProject, FreshProject, ProjectStatus } from '../../../startup/project-commands.ts'
+import type { ServeOptions } from '../../../startup/serve-options.ts'
 import { refused } from '../../../base/failures.ts'
 import { versionOf } from '../../../base/process/installation.ts'
 import { printError } from '../../../base/process/process-end.ts'
@@ -136,7 +142,7 @@ async function prepareEmptying(options: UpOptions): Promise<() => Promise<void>>
   const { savedSnapshots } = await import('../../../local-cluster/snapshots/saved-snapshots.ts')
   const earlierFolders = new Set(savedSnapshots(options.dataDirectory).map(it => it.folder))
   return async () => {
-    const { resolveProject } = await import('../../../app/project-options.ts')
+    const { resolveProject } = await import('../../../startup/project-options.ts')
     const { emptyStoppedCluster } = await import('../../../local-cluster/snapshots/stopped-snapshots.ts')
     // A mistake in a schema or a seed is reported while the cluster is still whole.
     const { declaredBrokers = 1 } = await resolveProject(options)

@@ -7,7 +7,7 @@
 //
 // `record.traffic` has what the brokers saw of the record's partition. In it, a `fetcher` is a connection that fetched the partition.
 import type { Period } from '../../../../broker-core/traffic/record-history/offset-runs.ts'
-import { isBrokerbenchClient } from '../../diagnosis/libraries.ts'
+import { isBrokerbenchClient } from '../../../diagnosis/libraries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import { haveSameIsolationLevel, listCommitsPastRecord, proveByCommit } from './proof-by-commit.ts'
 import { isPast } from '../commit-series.ts'

@@ -2,8 +2,8 @@
 // Fetch responses, such as "Delivered to billing-1."
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { DeliveryCount, HistoryEvent } from '../../../contract/views/record-history.ts'
-import { clientName } from '../../diagnosis/libraries.ts'
-import { formatTimes } from '../../diagnosis/wording.ts'
+import { clientName } from '../../../diagnosis/libraries.ts'
+import { formatTimes } from '../../../diagnosis/wording.ts'
 import type { FetchConnection, RecordResponse } from './partition-traffic.ts'
 import { attributeToClient, createEvent } from '../record-evidence.ts'
 

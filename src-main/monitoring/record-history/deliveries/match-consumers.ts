@@ -5,8 +5,8 @@
 // offset 40, and 100 ms later a connection fetches from offset 40. Such a connection is a *candidate* for that start.
 // A `fetcher` is a Fetch connection. A broker's *incarnation* lasts from its start until it stops.
 import type { ClientIdentity } from '../../../../broker-core/traffic/record-history/authors.ts'
-import type { ApplicationModel } from '../../applications/application-model.ts'
-import { hasDefaultClientId } from '../../applications/client-ids.ts'
+import type { ApplicationModel } from '../../../diagnosis/application-model.ts'
+import { hasDefaultClientId } from '../../../diagnosis/client-ids.ts'
 import { noCommittedOffset } from '../commit-series.ts'
 import type { FetchConnection, OffsetFetch, ObservedGroupMember, PartitionTraffic } from './partition-traffic.ts'
 import { type ConsumerStart, firstFetchWithinMs, listConsumerStarts } from './consumer-starts.ts'

@@ -4,7 +4,7 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ConsumerHistory } from '../../../contract/views/record-history.ts'
-import { clientName } from '../../diagnosis/libraries.ts'
+import { clientName } from '../../../diagnosis/libraries.ts'
 import { mayFetchForGroup } from './attribute-deliveries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import { byTime, describeDelivery, describeFetches, describeStart, limitEvents } from './delivery-events.ts'

@@ -3,7 +3,7 @@
 // Example: an unmatched connection of the client `billing-1` was sent offset 7. That client then committed offset 8 for the group
 // `billing`, so the record went to that group. Most of this file rules out the other explanations for such a commit.
 // A client's `key` is its identity: its address, client id, user and library.
-import { hasDefaultClientId } from '../../applications/client-ids.ts'
+import { hasDefaultClientId } from '../../../diagnosis/client-ids.ts'
 import { findCommitPast, type PassingCommit } from '../commit-series.ts'
 import type { RecordResponse } from './partition-traffic.ts'
 import type { GroupState } from '../record-evidence.ts'

@@ -4,7 +4,7 @@
 // record again. The rule returns the cause `crash`.
 // The rule examines a `DeliveryPeriod`: the time from a Fetch response with the record (a delivery) until the next one, or until now.
 import { formatCount } from '../../../shared/text/numbers.ts'
-import { isStreamsThreadClient } from '../../applications/client-ids.ts'
+import { isStreamsThreadClient } from '../../../diagnosis/client-ids.ts'
 import { type CommitSeries, findCommitPast, nonMemberId } from '../commit-series.ts'
 import { findProducedMs } from '../deliveries/observed-record.ts'
 import type { ObservedGroupMember } from '../deliveries/partition-traffic.ts'

@@ -2,8 +2,8 @@
 // A *delivery* is a Fetch response that included the record. The *period* from one delivery to the next, or to the present, is explained
 // by the first rule that fits. For example, a member that disconnects during the period without leaving its group has crashed.
 import { formatCount } from '../../../shared/text/numbers.ts'
-import { parseStreamsClientId } from '../../applications/client-ids.ts'
-import { clientName } from '../../diagnosis/libraries.ts'
+import { parseStreamsClientId } from '../../../diagnosis/client-ids.ts'
+import { clientName } from '../../../diagnosis/libraries.ts'
 import {
   type DeliveryPeriod,
   type InterruptionExplanation,

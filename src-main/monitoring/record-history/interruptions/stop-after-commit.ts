@@ -1,6 +1,6 @@
 // An automatic commit can come before the application has finished with a record. If the consumer stops right after such a commit, the
 // record may be lost although it counts as committed. This file detects such stops.
-import { clientName } from '../../diagnosis/libraries.ts'
+import { clientName } from '../../../diagnosis/libraries.ts'
 import { findCommitPast, type PassingCommit } from '../commit-series.ts'
 import type { GroupDelivery } from '../deliveries/attribute-deliveries.ts'
 import type { ObservedRecord } from '../deliveries/observed-record.ts'

@@ -3,8 +3,8 @@ import type { ClusterApi } from '../../../../src-main/cli/connection/command-wor
 import { groupLag } from '../../../../src-main/cli/mcp/mcp-groups.ts'
 import { waitForDiagnosis } from '../../../../src-main/cli/own/group-diagnosis.ts'
 import type { GroupDetail } from '../../../../src-main/contract/views/groups.ts'
-import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
-import { reading } from '../../monitoring/diagnosis/group-samples.ts'
+import { diagnoseGroup } from '../../../../src-main/diagnosis/groups/diagnose-group.ts'
+import { reading } from '../../diagnosis/group-samples.ts'
 
 it.each([true, false])('waits for the consume rate only if asked to: %s', async waitsForCommit => {
   const first = diagnoseGroup({ detail: reading(0, [[0, 500, 'a']]) })

@@ -3,8 +3,8 @@ import { type DiagnosisSources, listWaitingGroups } from '../../../../src-main/c
 import { explainLags } from '../../../../src-main/cli/own/lag/lag.ts'
 import { toLag } from '../../../../src-main/contract/lag.ts'
 import type { GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
-import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
-import { one } from '../../monitoring/diagnosis/group-samples.ts'
+import { diagnoseGroup } from '../../../../src-main/diagnosis/groups/diagnose-group.ts'
+import { one } from '../../diagnosis/group-samples.ts'
 
 const diagnoseEach = (diagnose: (group: string) => GroupDiagnosis) => async (groups: readonly { group: string }[]) =>
   new Map(groups.toReversed().map(({ group }) => [group, diagnose(group)]))

@@ -3,13 +3,13 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import type { Envelope } from '../../../../src-main/contract/envelope.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { createSchemaEncoder } from '../../../../src-main/formats/decoders/schemas/schema-encoders.ts'
-import { findOddRecord } from '../../../../src-main/monitoring/diagnosis/records/odd-records.ts'
-import { openFormatReader } from '../../../../src-main/monitoring/diagnosis/records/record-formats.ts'
+import { findOddRecord } from '../../../../src-main/diagnosis/records/odd-records.ts'
+import { openFormatReader } from '../../../../src-main/diagnosis/records/record-formats.ts'
 import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
-import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
+import type { RecordParts } from '../../../../src-main/masking/topic-parts.ts'
 import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
-import { framed, masked, recordOf, registryOf, textOf } from '../../transfer/masking/masked.ts'
+import { framed, masked, recordOf, registryOf, textOf } from '../../masking/masked.ts'
 
 const schema = JSON.stringify({
   type: 'record',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createJsonCheck } from '../../../../src-main/formats/decoders/schemas/json-validator.ts'
-import { framed, masked, maskedValue, recordOf, registryOf } from '../../transfer/masking/masked.ts'
+import { framed, masked, maskedValue, recordOf, registryOf } from '../../masking/masked.ts'
 
 const uriOf = { 4: 'http://json-schema.org/draft-04/schema#', 6: 'http://json-schema.org/draft-06/schema#' } as const
 const uris = {

@@ -9,7 +9,7 @@ import {
 } from '../../../../src-main/learning/sample-shop/shop-consumers.ts'
 import { seededRandom } from '../../../../src-main/base/random.ts'
 import { shopTopicNames, topicsOfGroups } from '../../../../src-main/learning/sample-shop/shop-topics.ts'
-import { lateMs } from '../../../../src-main/monitoring/diagnosis/cluster/verdicts.ts'
+import { lateMs } from '../../../../src-main/diagnosis/cluster/verdicts.ts'
 
 describe('the sample shop', () => {
   it('creates the same shop from the same seed, with a record for every topic, readable without settings', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Diagnosis, FindingLevel } from '../../../../src-main/contract/views/findings.ts'
 import type { FindingId } from '../../../../src-main/contract/finding-catalogue.ts'
-import { toFinding, toVerdict } from '../../../../src-main/monitoring/diagnosis/finding.ts'
+import { toFinding, toVerdict } from '../../../../src-main/diagnosis/finding.ts'
 import { findWorstByGroup } from '../../../../src-main/shared/group-findings.ts'
 import { formatLagTrend } from '../../../../src-renderer/features/groups/lag-text.ts'
 

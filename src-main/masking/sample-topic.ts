@@ -1,0 +1,90 @@
+// Reads samples of a topic. Before masking starts, a survey of these records finds out which fields the topic has.
+// Sampled records are copied, because a fetched record would keep its whole Fetch response in memory.
+import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import { FailureError } from '../contract/failure.ts'
+import type { LogRecord } from '../formats/log-record.ts'
+import { sampleNewestByPartition } from '../records/reading/newest-records.ts'
+import { lookUpTopicOffsets } from '../records/reading/offset-lookups.ts'
+import { TopicReader } from '../records/reading/topic-reader.ts'
+import { copyRecord } from './survey/survey.ts'
+import type { SurveyedRecord } from './topic-parts.ts'
+
+interface SampleSource {
+  readonly client: KafkaClient
+  readonly signal: AbortSignal
+}
+
+export interface ChosenTopic {
+  readonly name: string
+  /** The offsets of the records that will be masked, with `to` exclusive. These records may have other fields than the newest ones. */
+  readonly ranges?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
+}
+
+const newestRecordsMax = 200
+const sampledRangesMax = 4
+const rangeSampleLimits = { bytesMax: 262_144, recordsMax: 50 }
+
+type ChosenRange = NonNullable<ChosenTopic['ranges']>[number]
+
+/** Returns the beginning and the middle of the largest ranges. */
+function chooseSamplePositions(ranges: readonly ChosenRange[]): { partition: number; offset: number }[] {
+  const countOffsets = ({ from, to }: ChosenRange) => to - from
+  const largestFirst = ranges.filter(range => countOffsets(range) > 0).sort((a, b) => countOffsets(b) - countOffsets(a))
+  return largestFirst.slice(0, sampledRangesMax).flatMap(({ partition, from, to }) => {
+    const offsets = to - from > rangeSampleLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]
+    return offsets.map(offset => ({ partition, offset }))
+  })
+}
+
+/** Reads the newest records of a topic, newest first, and then some from its `ranges`. */
+export async function sampleTopic(
+  { client, signal }: SampleSource,
+  { name, ranges = [] }: ChosenTopic,
+): Promise<SurveyedRecord[]> {
+  const { taken: newestRecords, missing: unreadablePartitions } = await sampleNewestByPartition(client, name, {
+    count: newestRecordsMax,
+    signal,
+  })
+  const sample = newestRecords.map(({ partition, record }) => copyRecord({ ...record, partition }))
+  const reader = new TopicReader(client, { topic: name, isolation: 'read-uncommitted' })
+  for (const { partition, offset } of chooseSamplePositions(ranges)) {
+    const { records } = await reader.sample(partition, offset, { ...rangeSampleLimits, signal })
+    const sampledOffsets = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
+    const isNew = (it: LogRecord) => !sampledOffsets.has(it.offset)
+    sample.push(...records.filter(isNew).map(it => copyRecord({ ...it, partition })))
+  }
+  if (sample.length === 0 && unreadablePartitions.length > 0)
+    throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${unreadablePartitions[0]}` })
+  return sample
+}
+
+const samplePositionsMax = 16
+const positionSampleLimits = { bytesMax: 524_288, recordsMax: 200 }
+
+/** Reads records at evenly spaced positions of the whole topic. */
+export async function sampleWholeTopic(
+  { client, signal }: SampleSource,
+  topic: string,
+  partitionCount: number,
+): Promise<SurveyedRecord[]> {
+  const partitions = Array.from({ length: partitionCount }, (_, partition) => partition)
+  const lookUp = (at: 'earliest' | 'latest') =>
+    lookUpTopicOffsets({ client, signal }, { topic, isolation: 'read-uncommitted' }, partitions, at)
+  const [starts, ends] = await Promise.all([lookUp('earliest'), lookUp('latest')])
+  const ranges = partitions
+    .map(partition => ({ partition, from: starts[partition] ?? 0, size: (ends[partition] ?? 0) - (starts[partition] ?? 0) }))
+    .filter(it => it.size > 0)
+    .slice(0, samplePositionsMax)
+  const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
+  const sample: SurveyedRecord[] = []
+  for (const { partition, from, size } of ranges) {
+    const positionsPerPartition = Math.floor(samplePositionsMax / ranges.length)
+    const step = Math.ceil(size / positionsPerPartition)
+    for (let offset = from; offset < from + size; offset += step) {
+      const { records } = await reader.sample(partition, offset, { ...positionSampleLimits, signal })
+      // Records from the next position on are left out, so that none is sampled twice.
+      for (const record of records) if (record.offset < offset + step) sample.push(copyRecord({ ...record, partition }))
+    }
+  }
+  return sample
+}
