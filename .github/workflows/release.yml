@@ -307,8 +307,7 @@ jobs:
       - run: gh release create "$TAG" release/* --verify-tag --repo "$REPOSITORY" --title "Brokerbench ${TAG#v}" --notes "$NOTES" --prerelease="$IS_EARLY"
         env:
           NOTES: >-
-            Read [Upgrading](${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}/docs/getting-started/upgrading.md) before you update.
-            [The changelog](${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}/CHANGELOG.md) lists what is new.
+            [The changelog](${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}/CHANGELOG.md) lists what is new. Read its upgrade steps before you update.
           # Programs update to the latest release, which must not be one such as v1.0.0-beta.1.
           IS_EARLY: ${{ contains(github.ref_name, '-') }}
           GH_TOKEN: ${{ github.token }}

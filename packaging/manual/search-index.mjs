@@ -39,7 +39,7 @@ return (query, limit) => searchSections(index, sections, query, limit)
 
 /** Instructions rank above the reference, and both rank far above internals and release notes. */
 function weighPage(source) {
-  if (/^docs\/(guides|getting-started)\/(?!upgrading)/.test(source)) return 1
+  if (/^docs\/(guides|getting-started)\//.test(source)) return 1
   return source.startsWith('docs/reference/') ? 0.7 : 0.2
 }
 
