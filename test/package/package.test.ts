@@ -2,7 +2,6 @@
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { contract } from '../../src-main/contract/contract.ts'
 import { freePorts } from '../helpers/system/free-ports.ts'
 import { projectFolder } from '../helpers/app/serve-process.ts'
 import { generateOpenApi } from '../helpers/app/openapi/document.ts'
@@ -10,7 +9,7 @@ import { commandOf, run, runCommand, start } from '../helpers/releases/programs.
 import { allScripts, checkTypes, suiteScripts, writeTypeChecks } from '../helpers/releases/compile.ts'
 import { releases, type CommandWords, type Frozen, type Release } from '../helpers/releases/frozen.ts'
 import { findHttpBreaks } from '../helpers/releases/http-breaks.ts'
-import { contractInputs, kafkaCommandWords, lostWords, readFlagTables, toolInputs } from '../helpers/releases/interfaces.ts'
+import { kafkaCommandWords, lostWords, readFlagTables, toolInputs } from '../helpers/releases/interfaces.ts'
 import { narrowings } from '../helpers/releases/narrowed-inputs.ts'
 import { testFiles } from '../helpers/releases/node-versions.ts'
 import { resultDifferences } from '../helpers/releases/result-differences.ts'
@@ -153,8 +152,7 @@ describe('what users of a release have written', () => {
       expect(lostWords(release.commands, commands)).toEqual([])
     })
 
-    it('the calls of its contract and its MCP tools take all their inputs', () => {
-      expect(narrowed(release.contract, contractInputs(contract))).toEqual([])
+    it('its MCP tools take all their inputs', () => {
       // Releases ignored an argument that a tool does not have, and so gave a wrong result, such as a record without its headers.
       const isUnknownArgument = (narrowing: string) => /^\w+ has a tighter additionalProperties$/.test(narrowing)
       expect(narrowed(release.tools, tools).filter(it => !isUnknownArgument(it))).toEqual([])

@@ -17,7 +17,7 @@ export function inputSchema(input: z.ZodType): JsonSchema {
   return JSON.parse(JSON.stringify(schema), (_key, value) => (value?.internal === true ? undefined : value)) as JsonSchema
 }
 
-export type Contract = Readonly<Record<string, Pick<Operation, 'kind' | 'input' | 'internal'>>>
+export type Contract = Readonly<Record<string, Pick<Operation, 'kind' | 'input'> & { readonly internal?: boolean }>>
 
 /** Leaves out the internal operations. */
 export const contractInputs = (contract: Contract): Frozen['contract'] =>
