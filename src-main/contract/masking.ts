@@ -2,7 +2,7 @@
 // cluster) or copied to another topic. Example: `{ rules: [{ field: 'value.customer.email', as: 'email' }] }` masks that field.
 import { z } from 'zod'
 import { tryParsePath } from './fields/field-path.ts'
-import { internalField, topicName } from './calls/common.ts'
+import { topicName } from './calls/common.ts'
 import { pseudonymKinds, timeChoices, unmaskableChoices } from './views/masking.ts'
 import { partitionerIds } from './partitioners.ts'
 
@@ -98,7 +98,7 @@ export const masking = maskingRules
   })
 
 /** The secret from which a command derives its pseudonyms, because its environment may name another one than the app's. */
-export const commandMaskingSecret = internalField(z.string().min(1))
+export const commandMaskingSecret = z.string().min(1).optional()
 
 const pathOrDomain = z.string().max(50_000)
 

@@ -17,7 +17,7 @@ import type { ConnectionHealth } from '../views/cluster.ts'
 import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
 import { type ConnectionPreview, connectionsFileBytesMax } from '../views/shared-connections.ts'
 import type { TopicMarks } from '../views/topics.ts'
-import { call, internalField, connection, noInput, onConnection, onTopic, stream } from './common.ts'
+import { call, connection, noInput, onConnection, onTopic, stream } from './common.ts'
 import { connectSettings } from './connect.ts'
 import { glueSettings, registry, registryPort } from './registry.ts'
 import { route, tunnelSecrets } from './tunnel.ts'
@@ -101,7 +101,7 @@ export const newConnection = z.object({
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
   /** The desktop app was asked to open this address, as with `open HOST:PORT`. Only for a connection that is not kept. */
-  isOpened: internalField(z.boolean()),
+  isOpened: z.boolean().optional(),
 })
 
 export const changedConnection = z.object({
@@ -180,7 +180,7 @@ export const appCalls = {
   /** Opens the system's folder dialog, which only the desktop app has. Returns null if it was cancelled. */
   'app.chooseFolder': call<string | null>()(noInput, { writes: false }),
   /** Opens the system's Save dialog with a suggested file name. The user confirms there that a file is replaced. Null if it was cancelled. */
-  'app.chooseSavePath': call<string | null>()(z.object({ name: z.string().min(1).max(255) }), { writes: false, internal: true }),
+  'app.chooseSavePath': call<string | null>()(z.object({ name: z.string().min(1).max(255) }), { writes: false }),
   'settings.read': call<Preferences>()(noInput, { writes: false }),
   'settings.write': call<Preferences>()(preferencesPatch, { writes: false }),
   /** The schema folder: its current content, then every change. */
@@ -210,9 +210,9 @@ export const appCalls = {
     writes: false,
   }),
   /** The cluster id of each connection that has been used, by connection id. Contacts no cluster. */
-  'connections.clusterIds': call<Readonly<Record<string, string | null>>>()(noInput, { writes: false, internal: true }),
+  'connections.clusterIds': call<Readonly<Record<string, string | null>>>()(noInput, { writes: false }),
   /** Connects to the cluster, and returns its id. */
-  'connections.identify': call<string | null>()(onConnection, { writes: false, internal: true }),
+  'connections.identify': call<string | null>()(onConnection, { writes: false }),
   'connections.remove': call<null>()(onConnection, { writes: false }),
   /**
    * The audit log, which records changes to remote clusters, and planned changes and resets of the local one. Sends the stored entries

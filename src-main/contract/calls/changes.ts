@@ -40,9 +40,9 @@ export const changesCalls = {
   /** Plans again, and writes only if the plan with this fingerprint still holds. Then reads the result back. */
   'changes.apply': call<ChangeResult>()(planRequest.extend({ fingerprint }), { writes: true, transports: ['ui', 'mcp-write'] }),
   /** How many differences the running `changes.apply` with this fingerprint has handled. Null if there is none. */
-  'changes.progress': call<number | null>()(z.object({ fingerprint }), { writes: false, internal: true }),
+  'changes.progress': call<number | null>()(z.object({ fingerprint }), { writes: false }),
   /** Makes that call send no further request. Unlike an aborted call, it still reads back and returns what it has done. */
-  'changes.cancel': call<null>()(z.object({ fingerprint }), { writes: false, internal: true }),
+  'changes.cancel': call<null>()(z.object({ fingerprint }), { writes: false }),
   /** The change that undoes an entry of the audit log. */
   'changes.readUndo': call<Change>()(z.object({ undoId }), { writes: false }),
 } as const

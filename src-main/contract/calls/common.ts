@@ -32,7 +32,7 @@ export const onAbridgedGroup = onGroup.extend({ isAbridged: z.boolean().optional
  */
 export type Transport = 'ui' | 'cli' | 'library' | 'mcp' | 'mcp-write' | 'http'
 
-/** The dispatcher enforces this and the transports before any handler runs. */
+/** The dispatcher enforces this before any handler runs. */
 interface Policy<Input> {
   /**
    * Whether the operation changes a cluster, its schema registry or its connectors. If so, it is rejected on a read-only connection and
@@ -40,31 +40,17 @@ interface Policy<Input> {
    * returns the connection that the input writes to, or null. Changing the app's own settings or files is not a write.
    */
   readonly writes: boolean | ((input: Input) => string | null)
+  /** Default: only the UI. */
+  readonly transports?: readonly Transport[]
 }
 
-type Exposure =
-  | {
-      /** Only the UI and the commands of the same version use the operation, so no release freezes it. */
-      readonly internal: true
-      readonly transports?: readonly Exclude<Transport, 'library' | 'http'>[]
-    }
-  | {
-      readonly internal?: never
-      /** Default: only the UI. */
-      readonly transports?: readonly Transport[]
-    }
-
-/** Declares an optional input that only the UI and the commands of the same version set. A release freezes the operation without it. */
-export const internalField = <Field extends z.ZodType>(field: Field) => field.optional().meta({ internal: true })
-
 /** For a stream with an item after each poll. `onlyChanges` leaves out the items that differ from the previous one only in their time. */
-export const watchRequest = onConnection.extend({ onlyChanges: internalField(z.boolean()) })
+export const watchRequest = onConnection.extend({ onlyChanges: z.boolean().optional() })
 
 export interface Operation<In extends z.ZodType = z.ZodType> extends Policy<never> {
   readonly kind: 'call' | 'stream'
   readonly input: In
   readonly transports: readonly Transport[]
-  readonly internal?: true
 }
 /** Returns one response. */
 export interface Call<In extends z.ZodType, Out> extends Operation<In> {
@@ -82,7 +68,7 @@ const defaultTransports: readonly Transport[] = ['ui']
 
 /** Declares a call. It takes two steps, so that the output type can be given explicitly while the input type is inferred. */
 export function call<Out>() {
-  return <In extends z.ZodType>(input: In, policy: Policy<z.output<In>> & Exposure): Call<In, Out> => ({
+  return <In extends z.ZodType>(input: In, policy: Policy<z.output<In>>): Call<In, Out> => ({
     kind: 'call',
     input,
     transports: defaultTransports,
@@ -91,7 +77,7 @@ export function call<Out>() {
 }
 
 export function stream<Item>() {
-  return <In extends z.ZodType>(input: In, policy: Policy<z.output<In>> & Exposure): Stream<In, Item> => ({
+  return <In extends z.ZodType>(input: In, policy: Policy<z.output<In>>): Stream<In, Item> => ({
     kind: 'stream',
     input,
     transports: defaultTransports,

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { commandMaskingSecret, masking, maskingState } from '../masking.ts'
 import type { CopyPreview, CopyProgress } from '../views/copy.ts'
-import { call, internalField, offset, onTopic, partition, stream, timestampMs } from './common.ts'
+import { call, offset, onTopic, partition, stream, timestampMs } from './common.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
 import { importPosition } from './transfer.ts'
@@ -86,15 +86,15 @@ const copyChoice = onTopic.extend({
   /** Encodes keys and values that are text in the format of the target's records. Default: false. */
   encode: z.boolean().optional(),
   /** Only this many of the newest matching records. */
-  newest: internalField(count.nullable()),
+  newest: count.nullable().optional(),
   maskingSecret: commandMaskingSecret,
   /** If the source has no registry, masking looks for schemas in its topic `_schemas`. */
-  readsSchemasTopic: internalField(z.boolean()),
+  readsSchemasTopic: z.boolean().optional(),
 })
 
 const previewCopy = copyChoice.extend({
   /** Reads all selected records, and not just the first ones. */
-  readsAll: internalField(z.boolean()),
+  readsAll: z.boolean().optional(),
 })
 
 const copyRecords = copyChoice.extend({
@@ -103,9 +103,9 @@ const copyRecords = copyChoice.extend({
   run: run.optional(),
   /** The checkpoint that an earlier copy with the same options has reported as its `rest`. Each checkpoint may be used once. */
   continueFrom: copyPosition.optional(),
-  bytesPerSecond: internalField(z.number().positive().nullable()),
+  bytesPerSecond: z.number().positive().nullable().optional(),
   /** Saves each checkpoint at this absolute path before its records are sent, so that the copy can resume after any crash. */
-  resumeFile: internalField(z.object({ path: z.string().min(1).max(4_096), fields: resumeFields })),
+  resumeFile: z.object({ path: z.string().min(1).max(4_096), fields: resumeFields }).optional(),
 })
 
 export const copyCalls = {

@@ -20,7 +20,6 @@ import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
 import type { StreamsTopology } from '../views/topology.ts'
 import {
   call,
-  internalField,
   offset,
   onAbridgedGroup,
   onConnection,
@@ -53,7 +52,7 @@ const pastLagRequest = onGroup.extend({
 })
 
 /** With `isAccount`, stalls, skips, commits and events also cover the periods that were sampled. */
-const watchPastLagRequest = pastLagRequest.extend({ isAccount: internalField(z.boolean()) })
+const watchPastLagRequest = pastLagRequest.extend({ isAccount: z.boolean().optional() })
 
 /** A null group selects all groups. */
 const stallsRequest = onConnection.extend({
@@ -116,12 +115,12 @@ const changeSettingRequest = onGroup.extend({ name: z.string().min(1).max(249), 
 const statesRequest = onConnection.extend({ checksCoordinators: z.boolean().optional() })
 
 /** `skipsSampler` only fetches the offsets: it neither starts to sample the cluster, nor marks the group as being on screen. */
-const detailRequest = onAbridgedGroup.extend({ skipsSampler: internalField(z.boolean()) })
+const detailRequest = onAbridgedGroup.extend({ skipsSampler: z.boolean().optional() })
 
 export const groupsCalls = {
   'groups.list': call<GroupList>()(onConnection, { writes: false }),
   /** Unlike `groups.list`, this lists the groups now, and without their lag. */
-  'groups.states': call<GroupStates>()(statesRequest, { writes: false, internal: true, transports: ['cli', 'mcp'] }),
+  'groups.states': call<GroupStates>()(statesRequest, { writes: false, transports: ['cli', 'mcp'] }),
   /** The first items have all groups, and later ones the changes. Groups are only diagnosed while `findings.watch` is open. */
   'groups.watch': stream<GroupListPart>()(watchRequest, { writes: false }),
   'groups.detail': call<GroupDetail>()(detailRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
@@ -137,17 +136,9 @@ export const groupsCalls = {
   /** The last item of `groups.watchPastLag`. */
   'groups.pastLag': call<PastLag>()(pastLagRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** A group's account of a range, with both its sampled and its rebuilt lag. */
-  'groups.account': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, {
-    writes: false,
-    internal: true,
-    transports: ['cli', 'mcp'],
-  }),
+  'groups.account': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, { writes: false, transports: ['cli', 'mcp'] }),
   /** The account from the group's commits alone, which starts no sampling. */
-  'groups.rebuildHistory': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, {
-    writes: false,
-    internal: true,
-    transports: ['cli', 'mcp'],
-  }),
+  'groups.rebuildHistory': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, { writes: false, transports: ['cli', 'mcp'] }),
   'groups.waitingAt': call<WaitingRecords>()(onGroup.extend({ atMs: timestampMs }), { writes: false }),
   /** The lag over time of the 50 groups with the highest lag. */
   'groups.lagLines': call<readonly GroupLagLine[]>()(lagLinesRequest, { writes: false }),

@@ -13,7 +13,7 @@ import type {
 } from '../views/local-cluster.ts'
 import { permission, userName } from './access.ts'
 import { propertyName } from './app.ts'
-import { brokerId, call, noInput, stream, throttle, internalField } from './common.ts'
+import { brokerId, call, noInput, stream, throttle } from './common.ts'
 
 const brokerInput = z.object({ brokerId })
 
@@ -74,7 +74,7 @@ const injectSecurityFault = z.object({
 
 export const localCalls = {
   /** The state of the local cluster, initially and after every change. Unless `skipsDelays` is set, the brokers' event loop delays are measured. */
-  'local.watch': stream<LocalClusterView>()(z.object({ skipsDelays: internalField(z.boolean()) }).optional(), { writes: false }),
+  'local.watch': stream<LocalClusterView>()(z.object({ skipsDelays: z.boolean().optional() }).optional(), { writes: false }),
   /** The size of the data directory; null without a local cluster. */
   'local.dataSize': call<DataDirectorySize | null>()(noInput, { writes: false }),
   /** Server properties of the local cluster; null if there is none. */

@@ -12,18 +12,7 @@ import type {
   UnsettledGroups,
   WaitingGroup,
 } from '../views/findings.ts'
-import {
-  call,
-  internalField,
-  onAbridgedGroup,
-  onConnection,
-  onGroup,
-  onTopic,
-  stream,
-  offset,
-  partition,
-  topicName,
-} from './common.ts'
+import { call, onAbridgedGroup, onConnection, onGroup, onTopic, stream, offset, partition, topicName } from './common.ts'
 import type { ApplicationMap, RecordClients } from '../views/applications.ts'
 import type { Explanations } from '../views/explanations.ts'
 import type { ObservedClientView, RequestFields, RequestsUpdate } from '../views/requests.ts'
@@ -88,29 +77,23 @@ export const findingsCalls = {
    */
   'findings.sampled': call<SampledScope>()(onConnection.extend({ isPassive: z.boolean().optional() }), {
     writes: false,
-    internal: true,
     transports: ['cli', 'mcp'],
   }),
   /** Reads past commits where they are needed, so later findings may be dated earlier. */
   'findings.unsettled': call<UnsettledGroups>()(onConnection.extend({ group: onGroup.shape.group.optional() }), {
     writes: false,
-    internal: true,
     transports: ['cli', 'mcp'],
   }),
   /** In a large cluster, only `groups` and those on screen are judged. */
   'findings.waiting': call<readonly WaitingGroup[]>()(
     onConnection.extend({ groups: z.array(onGroup.shape.group).max(100).optional() }),
-    {
-      writes: false,
-      internal: true,
-      transports: ['ui', 'cli'],
-    },
+    { writes: false, transports: ['ui', 'cli'] },
   ),
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */
   'findings.group': call<GroupDiagnosis | null>()(
-    onAbridgedGroup.extend({ waitsForPast: internalField(z.boolean()), includesDetail: internalField(z.boolean()) }),
+    onAbridgedGroup.extend({ waitsForPast: z.boolean().optional(), includesDetail: z.boolean().optional() }),
     {
       writes: false,
       transports: ['ui', 'cli', 'mcp'],

@@ -20,18 +20,7 @@ import type {
 } from '../views/records.ts'
 import type { InferredSchemas, TopicSchemas } from '../views/registry.ts'
 import type { RecordLocation } from '../views/storage.ts'
-import {
-  backgroundReadFlag,
-  call,
-  connection,
-  internalField,
-  offset,
-  onTopic,
-  partition,
-  stream,
-  timestampMs,
-  topicName,
-} from './common.ts'
+import { backgroundReadFlag, call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { framings, messageNamings, schemaIdKinds } from '../envelope.ts'
 import { partitionerChoice } from '../partitioners.ts'
 
@@ -112,7 +101,7 @@ const openRecords = onTopic.extend({
   /** Adds the metadata of each record's batch to its row, as `RecordRow.batch`. */
   batchFacts: z.boolean().default(false),
   /** For the UI's table: adds `RecordRow.outline`, and more headers. */
-  outlines: internalField(z.boolean()),
+  outlines: z.boolean().optional(),
   keyDecoder: decoder.default('auto'),
   valueDecoder: decoder.default('auto'),
   /** Includes the first page in the response, with at most this many rows. Null leaves it out. */
@@ -388,7 +377,7 @@ export const recordsCalls = {
   /** Checks whether a record has the same format as the topic's recent records, and matches its schemas. Nothing is written. */
   'records.checkWrite': call<WriteVerdict>()(checkWrite, { writes: false }),
   /** Chooses the encodings that the topic's consumers expect. Fails if they could not read the record, or if its schema is unavailable. */
-  'records.planWrite': call<WritePlan>()(planWrite, { writes: false, internal: true, transports: ['ui', 'mcp'] }),
+  'records.planWrite': call<WritePlan>()(planWrite, { writes: false, transports: ['ui', 'mcp'] }),
   /**
    * The partition that `records.produce` would choose for a key by default. Null if there is no key, or if a schema or format must encode it first.
    */

@@ -161,11 +161,7 @@ export const registryCalls = {
   'registry.subject': call<SubjectDetail>()(onSubject, { writes: false, transports: ['ui', 'cli'] }),
   'registry.version': call<SchemaVersion>()(onVersion, { writes: false, transports: ['ui', 'cli'] }),
   /** The newest version as the registry sends it, with any metadata and rules. Null if the connection has no registry. */
-  'registry.latest': call<Readonly<Record<string, unknown>> | null>()(onSubject, {
-    writes: false,
-    internal: true,
-    transports: ['mcp'],
-  }),
+  'registry.latest': call<Readonly<Record<string, unknown>> | null>()(onSubject, { writes: false, transports: ['mcp'] }),
   'registry.outlines': call<readonly OutlinedVersion[]>()(onVersions, { writes: false }),
   /** The fields of a draft. */
   'registry.outline': call<SchemaOutline>()(outlineSchema, { writes: false }),

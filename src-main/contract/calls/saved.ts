@@ -123,7 +123,7 @@ export const savedCalls = {
   'saved.changeRecord': call<null>()(createChangeSchema(savedRecord), { writes: false }),
   'saved.changeView': call<null>()(createChangeSchema(savedView), { writes: false }),
   /** Like `saved.changeView`, but either entry may be a view of several topics, and have `ListSettings`. */
-  'saved.changeAnyView': call<null>()(createChangeSchema(anyView), { writes: false, internal: true }),
+  'saved.changeAnyView': call<null>()(createChangeSchema(anyView), { writes: false }),
   'saved.changeSearch': call<null>()(changeSearch, { writes: false }),
   'saved.useFile': call<null>()(useFile, { writes: false }),
   /** The Produce form of a topic, as the UI serialized it. */

@@ -6,7 +6,7 @@ import type { Downstream } from '../views/downstream.ts'
 import type { RecordHistory } from '../views/record-history.ts'
 import type { ComparisonItem } from '../views/comparison.ts'
 import type { FieldStats } from '../views/stats.ts'
-import { call, internalField, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+import { call, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { decoder, fields, start } from './records.ts'
 import { viewColumns, viewOrder } from './view-layout.ts'
 
@@ -21,7 +21,7 @@ const readOptions = {
   /** Adds the details of its batch to each row, as `RecordRow.batch`. */
   batchFacts: z.boolean().default(false),
   /** For the UI's table: adds `RecordRow.outline`, and more headers. */
-  outlines: internalField(z.boolean()),
+  outlines: z.boolean().optional(),
 }
 
 export const topicsMax = 100_000
@@ -168,9 +168,9 @@ export const fieldStats = scanRecords
     latest: z.boolean().optional(),
     /** How many of the most frequent values, and how many groups, to return. */
     top: z.number().int().min(1).max(1_000).default(20),
-    plan: internalField(searchPlan),
+    plan: searchPlan.optional(),
     /** Reports the size of the scan before its first record, which costs a request to each broker. */
-    measuresSize: internalField(z.boolean()),
+    measuresSize: z.boolean().optional(),
   })
 
 /** The further options of the `browse` command. */
@@ -320,7 +320,7 @@ export const searchCalls = {
   /** Reads all records of a range and returns those that match. Ends after the range, or with its signal. */
   'records.scan': stream<ScanItem>()(scanRecords, { writes: false }),
   /** Returns a few matches with their text instead of previews, including those of aborted and open transactions. */
-  'records.browse': stream<BrowseItem>()(browseRecords, { writes: false, internal: true, transports: ['ui', 'cli', 'mcp'] }),
+  'records.browse': stream<BrowseItem>()(browseRecords, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** Counts what a scan with `after` would read, without fetching any record. */
   'records.countNew': call<NewRecords>()(countNew, { writes: false }),
   /** Scans a range and summarizes one field. Reports the statistics so far several times a second; the last item is the result. */

@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { snapshotNameMax } from '../limits.ts'
 import { commandMaskingSecret, masking } from '../masking.ts'
 import type { BundleView, SlicePreview, SliceProgress } from '../views/slices.ts'
-import { call, connection, internalField, offset, partition, stream, timestampMs, topicName, onTopic } from './common.ts'
+import { call, connection, offset, partition, stream, timestampMs, topicName, onTopic } from './common.ts'
 import type { MaskPreview, MaskProposal } from '../views/masking.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
@@ -56,17 +56,17 @@ const takeSlice = chosenRecords.extend({
   /** Where a slice for the local cluster is staged before the import. The main process always overrides it for its worker. */
   stagingFolder: path.optional(),
   /** Replaces `span`, because the options of a command can combine its kinds. */
-  range: internalField(
-    z.object({
+  range: z
+    .object({
       start,
       untilMs: timestampMs.nullable(),
       untilOffset: offset.nullable().default(null),
       newest: z.number().int().min(1).nullable().default(null),
-    }),
-  ),
-  recordsPerSecond: internalField(z.number().positive().nullable()),
+    })
+    .optional(),
+  recordsPerSecond: z.number().positive().nullable().optional(),
   /** For the filter. */
-  decoders: internalField(z.object({ keyDecoder: decoder, valueDecoder: decoder })),
+  decoders: z.object({ keyDecoder: decoder, valueDecoder: decoder }).optional(),
   maskingSecret: commandMaskingSecret,
 })
 

@@ -108,15 +108,15 @@ export const topicSetCalls = {
    * To mute or unmute a topic, pass every item through `take` of one `createResumableSetTail()`, and reopen the stream with its `from()`.
    * No record of another topic is then lost or repeated, and `seenTotal` and the gaps carry over.
    */
-  'topicSet.tail': stream<SetTailItem>()(tailTopicSet, { writes: false, internal: true }),
+  'topicSet.tail': stream<SetTailItem>()(tailTopicSet, { writes: false }),
   /** Without a filter, every record is a hit, so that resuming the scan loads the next page. */
-  'topicSet.scan': stream<ScanItem>()(scanTopicSet, { writes: false, internal: true, transports: ['ui', 'mcp'] }),
+  'topicSet.scan': stream<ScanItem>()(scanTopicSet, { writes: false, transports: ['ui', 'mcp'] }),
   /** Like `records.cacheScans`, for the caller's scans and statistics of any topic set of the connection. */
-  'topicSet.cacheScans': stream<null>()(onConnection, { writes: false, internal: true }),
+  'topicSet.cacheScans': stream<null>()(onConnection, { writes: false }),
   /** It can take thousands of offset lookups, so poll it rarely. */
-  'topicSet.histogram': call<Histogram>()(setHistogram, { writes: false, internal: true }),
-  'topicSet.stats': stream<FieldStats>()(statsOfSet, { writes: false, internal: true, transports: ['ui', 'cli'] }),
+  'topicSet.histogram': call<Histogram>()(setHistogram, { writes: false }),
+  'topicSet.stats': stream<FieldStats>()(statsOfSet, { writes: false, transports: ['ui', 'cli'] }),
   /** `columns` get `[topic]` as their first, unless they have it. */
-  'topicSet.export': stream<ExportProgress>()(exportOfSet, { writes: false, internal: true }),
-  'topicSet.countNew': call<NewRecords>()(countNew, { writes: false, internal: true }),
+  'topicSet.export': stream<ExportProgress>()(exportOfSet, { writes: false }),
+  'topicSet.countNew': call<NewRecords>()(countNew, { writes: false }),
 } as const

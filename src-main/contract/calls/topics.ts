@@ -126,11 +126,7 @@ const electLeaders = z.object({
 export const topicsCalls = {
   'topics.list': call<TopicList>()(listTopics, { writes: false }),
   /** Unlike `topics.list`, this requests the metadata of all topics now, however large the cluster is. */
-  'topics.metadata': call<readonly TopicReplication[]>()(onConnection, {
-    writes: false,
-    internal: true,
-    transports: ['cli', 'mcp'],
-  }),
+  'topics.metadata': call<readonly TopicReplication[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The names of all topics, including internal ones. */
   'topics.names': call<readonly string[]>()(onConnection, { writes: false, transports: ['cli'] }),
   /**

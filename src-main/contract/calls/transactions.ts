@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { TransactionBatches, TransactionList, TransactionStep } from '../views/transactions.ts'
-import { call, internalField, offset, onConnection, partition, stream, timestampMs, topicName } from './common.ts'
+import { call, offset, onConnection, partition, stream, timestampMs, topicName } from './common.ts'
 
 // The calls of the Transactions page. Each has a result type and a schema for its input. `onConnection` adds the connection's id.
 
@@ -9,7 +9,7 @@ const producerId = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 const topicPartition = z.object({ topic: topicName, partition })
 
 /** With `isFresh`, the call waits for a new poll, so that it covers the newest topics and commits. */
-const listTransactions = onConnection.extend({ isFresh: internalField(z.boolean()) })
+const listTransactions = onConnection.extend({ isFresh: z.boolean().optional() })
 
 const transactionSteps = onConnection.extend({ fromMs: timestampMs })
 

@@ -4,7 +4,7 @@ import { textEncodings } from '../text-encodings.ts'
 import { isTimeZone } from '../time-zones.ts'
 import type { BytesChunk } from '../views/records.ts'
 import type { ExportProgress, ImportPreview, TransferProgress } from '../views/transfer.ts'
-import { call, internalField, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+import { call, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { keyChoice, moment } from './keys.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
@@ -45,7 +45,7 @@ export const exportInput = onTopic.extend({
    */
   keys: keyChoice.extend({ at: moment.default({ kind: 'now' }), since: moment.nullable().default(null) }).optional(),
   /** Exports these records instead of a range. Pass no `start`, `untilMs`, `filter` or `keys`. Missing records are gaps in the coverage. */
-  rows: internalField(exportedRows),
+  rows: exportedRows.optional(),
   format,
   /**
    * For `jsonl`: adds `keyEnvelope` and `valueEnvelope`, which describe how each record was serialized (schema type, version and wire
@@ -156,16 +156,16 @@ const importedFile = onTopic.extend({
    */
   encode: z.boolean().optional(),
   /** For a file that names its records' topics: takes only the records of this one. Null takes all, without the usual warning. */
-  sourceTopic: internalField(z.string().max(1_000).nullable()),
+  sourceTopic: z.string().max(1_000).nullable().optional(),
 })
 
 const previewImport = importedFile.extend({
   /** Checks the whole file, and not just its start. */
-  readsAll: internalField(z.boolean()),
+  readsAll: z.boolean().optional(),
   /** Reports `lacksFormat` if the topic has no format in which text can be encoded. */
-  requiresFormat: internalField(z.boolean()),
+  requiresFormat: z.boolean().optional(),
   /** For the dialog: reports `topics`, takes only the target's own records by default, and announces a change of the retention. */
-  isInteractive: internalField(z.boolean()),
+  isInteractive: z.boolean().optional(),
 })
 
 const importRecords = importedFile.extend({

@@ -21,7 +21,7 @@ export const workspaceCalls = {
   /** Replaces the caller's window, and responds when it is on disk. Null empties it. */
   'workspace.save': call<null>()(z.object({ text: z.string().max(savedWindowCharsMax).nullable() }), { writes: false }),
   /** The tabs that were left on a temporary connection to this connection's address, as the text of a window. */
-  'workspace.addressTabs': call<string | null>()(onConnection, { writes: false, internal: true }),
+  'workspace.addressTabs': call<string | null>()(onConnection, { writes: false }),
   /** Confirms that a window has saved those tabs. */
-  'workspace.clearAddressTabs': call<null>()(onConnection, { writes: false, internal: true }),
+  'workspace.clearAddressTabs': call<null>()(onConnection, { writes: false }),
 } as const

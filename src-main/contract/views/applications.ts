@@ -56,10 +56,7 @@ export interface RecordClients {
   readonly committedBy: readonly string[]
   /** The groups whose committed offset in this partition is not yet past the record. */
   readonly notCommittedBy: readonly string[]
-  /**
-   * Those of `notCommittedBy` that are known to have members.
-   * @internal
-   */
+  /** Those of `notCommittedBy` that are known to have members. */
   readonly notCommittedByActive?: readonly string[]
   /** Says why the two lists may be incomplete or outdated. */
   readonly incomplete?: string

@@ -35,10 +35,7 @@ export interface Finding {
   readonly cost: Cost | null
   /** When it was first seen; null if unknown. */
   readonly sinceMs: number | null
-  /**
-   * Set if it was already under way at `sinceMs`, and nothing is known about the time before.
-   * @internal
-   */
+  /** Set if it was already under way at `sinceMs`, and nothing is known about the time before. */
   readonly isSinceBound?: true
   /** How often it has occurred since `sinceMs`, and when it last did. Absent for a continuous state. */
   readonly repeats?: { readonly count: number; readonly lastMs: number }
@@ -123,10 +120,7 @@ export type Subject =
       readonly kind: 'group'
       readonly group: string
       readonly records?: readonly PartitionPosition[]
-      /**
-       * The partition that receives far more records than the others, at the group's committed offset.
-       * @internal
-       */
+      /** The partition that receives far more records than the others, at the group's committed offset. */
       readonly hotPartition?: PartitionPosition
     }
   | { readonly kind: 'connector'; readonly connector: string }
@@ -200,22 +194,12 @@ export interface GroupDiagnosis {
   readonly findings: readonly Finding[]
   /** The group's closed findings, newest first. */
   readonly earlier?: readonly Finding[]
-  /** @internal */
   readonly unconfirmed?: UnconfirmedFinding
-  /**
-   * Set while too little is known to tell whether the group is stuck or falling behind.
-   * @internal
-   */
+  /** Set while too little is known to tell whether the group is stuck or falling behind. */
   readonly isUnjudged?: true
-  /**
-   * If set, it has the verdict, and `findings` has only advice.
-   * @internal
-   */
+  /** If set, it has the verdict, and `findings` has only advice. */
   readonly waiting?: WaitingGroup
-  /**
-   * The sample that was diagnosed. Only set with `includesDetail`, and if the group was examined after it had been opened.
-   * @internal
-   */
+  /** The sample that was diagnosed. Only set with `includesDetail`, and if the group was examined after it had been opened. */
   readonly detail?: GroupDetail | undefined
   readonly members: readonly MemberDiagnosis[]
   /** The lag that the verdict and the findings refer to. */

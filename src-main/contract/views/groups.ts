@@ -225,10 +225,7 @@ export interface Stall {
   readonly untilMs: number
   /** Set on a rebuilt stall if nothing proves that records were waiting. A late producer would look the same. */
   readonly isProbable?: true
-  /**
-   * Set in a group's account if the record has since been deleted.
-   * @internal
-   */
+  /** Set in a group's account if the record has since been deleted. */
   readonly isDeleted?: true
   /** Set on the first stall of a list that was cut: the number of earlier stalls that are missing. */
   readonly omittedBefore?: number

@@ -45,10 +45,7 @@ export interface SkippedRecords {
   readonly recordsMax: number
   /** The jump is still to come: at `atMs`, the committed offset was below the log start. */
   readonly isPending?: true
-  /**
-   * Set if sampling saw that this many records were deleted before the group had committed them.
-   * @internal
-   */
+  /** Set if sampling saw that this many records were deleted before the group had committed them. */
   readonly deletedRecords?: number
 }
 
@@ -58,10 +55,7 @@ export interface PastGroupEvent {
   readonly kind: 'joined' | 'left' | 'rebalanced' | 'reset'
   /** For example, `billing-2 left (3 → 2 members)`. */
   readonly summary: string
-  /**
-   * Set if the group was being sampled then, so the timeline may have the same event.
-   * @internal
-   */
+  /** Set if the group was being sampled then, so the timeline may have the same event. */
   readonly wasSampled?: true
 }
 

@@ -97,10 +97,7 @@ export interface RecordRow extends RecordSchemas, InTopicSet {
   readonly fields: readonly (string | null)[]
   /** The metadata of the record's batch. Null unless the request has asked for it with `batchFacts`. */
   readonly batch: RowBatch | null
-  /**
-   * The main fields of a value that is longer than its preview, if the request has set `outlines`.
-   * @internal
-   */
+  /** The main fields of a value that is longer than its preview, if the request has set `outlines`. */
   readonly outline?: string
   /** Set if the row represents unreadable records, starting at `offset`. `value` contains the reason. */
   readonly damage?: DamagedRecords

@@ -63,10 +63,7 @@ export interface ScanProgress extends Explained {
    * otherwise wait for the largest topic. Each report replaces those of the previous one, and they lie within `remaining`.
    */
   readonly earlyRows?: readonly RecordRow[]
-  /**
-   * What a plan leaves out is part of `remaining` and `coverage` too.
-   * @internal
-   */
+  /** What a plan leaves out is part of `remaining` and `coverage` too. */
   readonly plan?: PlanReport
   /** The number of offsets in all ranges. The scan's progress is `offsetsDone / offsetsTotal`. */
   readonly offsetsTotal: number

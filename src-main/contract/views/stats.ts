@@ -130,14 +130,8 @@ export interface FieldStats {
   /** Which of the requested records were actually read. */
   readonly coverage: Coverage
   readonly tookMs: number
-  /**
-   * Set in the last item of a planned request.
-   * @internal
-   */
+  /** Set in the last item of a planned request. */
   readonly plan?: PlanReport
-  /**
-   * Set while a request with `measuresSize` is running.
-   * @internal
-   */
+  /** Set while a request with `measuresSize` is running. */
   readonly size?: ScanSize
 }
