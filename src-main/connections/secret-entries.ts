@@ -1,9 +1,6 @@
 import { tunnelSecretNames } from '../contract/views/tunnels.ts'
 
-/**
- * A connection has up to four entries in the secret store, whose keys are its id with one of these suffixes. The entries are separate
- * because older releases drop the secrets that they don't know when they save the main entry, which has no suffix.
- */
+/** A connection has up to four entries in the secret store, whose keys are its id with one of these suffixes. */
 const entrySuffixes = ['', '/connect', '/route', '/oauth'] as const
 
 export const listEntryKeys = (connection: string, { withConnect } = { withConnect: true }): string[] =>

@@ -31,7 +31,6 @@ export interface ClusterIds {
   watch(onChange: () => void): () => void
 }
 
-/** The ids have a file of their own, because earlier releases drop unknown fields when they save the settings. */
 export function openClusterIds(folder: string, onProblem: (problem: string) => void): ClusterIds {
   const path = join(folder, 'cluster-ids.json')
   // `change` reads the file again before it writes, because another process may have changed it.

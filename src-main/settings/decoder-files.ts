@@ -6,7 +6,6 @@ import type { CustomDecoderFile } from '../contract/views/app.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
 import { sharedValue } from './shared-value.ts'
 
-/** Custom decoders are listed in a separate file, not in the settings, so that older releases cannot drop them when they save. */
 export const decoderFilesName = 'decoders.json'
 const decodersMax = 200
 

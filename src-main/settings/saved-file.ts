@@ -17,10 +17,7 @@ import { withSettingsLock } from './shared-value.ts'
 
 const bytesMax = 1_048_576
 const defaultName = 'saved.yaml'
-/**
- * The key under which the chosen path is stored in `window`, the UI's part of the preferences. That part is used because older releases
- * of the app preserve keys in it that they don't know.
- */
+/** The key under which the chosen path is stored in `window`, the UI's part of the preferences. */
 const pathKey = 'saved.file'
 
 /** Others may edit the file at any time, so every change starts by reading it again. */

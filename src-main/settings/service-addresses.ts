@@ -15,10 +15,7 @@ export interface ServiceAddresses<Address> {
   refresh?(): void
 }
 
-/**
- * Opens the file with the addresses of one service. They are stored apart from the connections, so that older releases, which do not
- * know the service, can still read the connections and do not drop the addresses when they save.
- */
+/** Opens the file with the addresses of one service. */
 export function openServiceAddresses<Address>(
   path: string,
   service: { readonly name: string; readonly address: z.ZodType<Address> },

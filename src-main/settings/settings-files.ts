@@ -1,109 +1,146 @@
-// Reads and writes the user's settings and saved connections ("profiles"), so that older and newer releases can share the same files.
-// An older release renames `settings.json` to `settings.json.bad` and starts with defaults if it cannot parse one of its connections,
-// and it drops the fields that it does not know. So there are two files:
+// Reads and writes `settings.json`, which has the user's settings and saved connections ("profiles").
 //
-//   settings.json         the settings, and the connections that even the first release can read
-//   newer-settings.json   all other connections, and a copy of `registryPort` in case an older release drops it
+//   version 2   the connections are in `connections`
+//   version 1   they are in `profiles`, and in a second file, `newer-settings.json`, which also has a copy of `registryPort`
 //
-// The parameter `path` of the exported functions is always that of `settings.json`.
-import { existsSync, readFileSync } from 'node:fs'
+// The CLI of releases up to 0.7.0 reads `profiles` whatever the version, and drops the fields that it does not know. So never use that key
+// again: without its tunnel, a connection would send its password directly to the broker's address. For the same reason, raise the version
+// when a connection gets a new field.
+import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { renamePathSync } from '../base/files/file-operations.ts'
-import { registryPort } from '../contract/calls/registry.ts'
-import { readJsonFile, writeJsonFile } from './json-file.ts'
-import { isReadByFirstRelease, storedProfile, toStoredProfile } from './profile-formats.ts'
+import { nodeDisk } from '../../broker-core/kafka/env/node/disk/disk.ts'
+import { discardPathSync, renamePathSync } from '../base/files/file-operations.ts'
+import { security } from '../contract/calls/app.ts'
+import { registry, registryPort } from '../contract/calls/registry.ts'
+import { route } from '../contract/calls/tunnel.ts'
+import type { TunnelOptions } from '../contract/views/tunnels.ts'
+import { readJsonFile, rejectNewerFile, tryReadJson, writeJsonFile } from './json-file.ts'
+
+const version = 2
+
+const profile = z.object({
+  id: z.string().min(1).max(64),
+  name: z.string().min(1).max(100),
+  bootstrap: z.array(z.string().max(300)).min(1).max(100),
+  readOnly: z.boolean(),
+  backgroundLagHistory: z.boolean().optional(),
+  colour: z.string().max(32).nullable(),
+  security: security.nullable().default(null),
+  registry: registry.nullable().default(null),
+  route: route.nullable().optional(),
+})
 
 /** A saved connection to another cluster, without its secrets. */
-export type ConnectionProfile = z.output<typeof storedProfile>
+export interface ConnectionProfile extends Omit<z.output<typeof profile>, 'route'> {
+  readonly route?: TunnelOptions | null | undefined
+}
 
-/** The content of `settings.json`. Its connections are parsed one by one, so that an unreadable one does not invalidate the file. */
-const mainShape = {
-  version: z.literal(1),
+/** Connections are parsed one by one, so that an invalid one does not invalidate the file. */
+const entries = z.array(z.unknown())
+
+/** The fields whose file or name depends on the version. */
+const movedFields = z.object({
+  version: z.literal([1, version]).default(1),
+  /** Null if the user has chosen no port. In version 1, it is missing if only the copy is left. */
+  registryPort: registryPort.nullable().optional(),
+  connections: entries.default([]),
+  profiles: entries.default([]),
+})
+type MovedFields = z.output<typeof movedFields>
+
+const preferences = z.object({
   theme: z.enum(['system', 'light', 'dark']),
   density: z.enum(['compact', 'comfortable']),
   timeZone: z.string().min(1).max(64),
   schemaFolder: z.string().max(4_096).nullable().default(null),
-  /** Null if the user has chosen no port. The field is missing if an older release has dropped it. */
-  registryPort: registryPort.nullable().optional(),
   window: z.record(z.string(), z.string()),
-  profiles: z.array(z.unknown()).max(1_000),
-}
-type MainFile = z.output<z.ZodObject<typeof mainShape>>
-
-/** The content of `newer-settings.json`. */
-const newerShape = {
-  version: z.literal(1),
-  registryPort: registryPort.nullable().default(null),
-  profiles: z.array(z.unknown()).max(1_000),
-}
-type NewerFile = z.output<z.ZodObject<typeof newerShape>>
+})
+type StoredPreferences = z.output<typeof preferences>
 
 /** Unknown keys come from later releases, and are preserved. */
-const mainFile = z.looseObject(mainShape) as unknown as z.ZodType<MainFile>
-const newerFile = z.looseObject(newerShape) as unknown as z.ZodType<NewerFile>
+const settingsFile: z.ZodType<MovedFields & StoredPreferences> = z.looseObject({ ...movedFields.shape, ...preferences.shape })
 
-export interface SettingsContent extends Omit<MainFile, 'profiles' | 'registryPort'> {
+export interface SettingsContent extends StoredPreferences {
   readonly registryPort: z.output<typeof registryPort> | null
   readonly profiles: readonly ConnectionProfile[]
-  /** Connections that only a later release can read. They are kept as they are. */
+  /** Invalid connections, and those that only a later release can read. They are kept as they are. */
   readonly unreadable: readonly unknown[]
 }
 
-const initialMain: MainFile = {
-  version: 1,
+const noFields = movedFields.parse({})
+const initialPreferences: StoredPreferences = {
   theme: 'system',
   density: 'compact',
   timeZone: 'system',
   schemaFolder: null,
   window: {},
-  profiles: [],
-}
-const initialNewer: NewerFile = { version: 1, registryPort: null, profiles: [] }
-
-export const newerSettingsPath = (path: string): string => join(dirname(path), 'newer-settings.json')
-
-export function readSettingsFiles(path: string, onProblem: (problem: string) => void): SettingsContent {
-  const { registryPort: port, profiles, ...main } = readJsonFile(path, mainFile, initialMain, onProblem)
-  const newer = readJsonFile(newerSettingsPath(path), newerFile, initialNewer, onProblem)
-  // The files are written one after the other, so a crash may leave a connection in both. The one in the newer file wins.
-  const profilesById = new Map([...profiles, ...newer.profiles].map(it => [getProfileId(it), it]))
-  const wasPortDropped = port === undefined
-  return { ...main, registryPort: wasPortDropped ? newer.registryPort : port, ...parseProfiles([...profilesById.values()]) }
 }
 
-/**
- * True if an older release has dropped `registryPort` from `settings.json`, so that only the copy is left. The caller should then rewrite
- * the settings, because some releases read the port only from `settings.json` and would use their default.
- */
-export function lacksFields(path: string): boolean {
-  const wasPortDropped = readJsonFile(path, mainFile, initialMain, ignoreProblem).registryPort === undefined
-  return wasPortDropped && readNewerFile(path).registryPort !== null
+const locateSecondFile = (path: string): string => join(dirname(path), 'newer-settings.json')
+
+/** Throws NewerFormatError. */
+export function rejectNewerSettings(path: string): void {
+  rejectNewerFile(path, version)
+  rejectNewerFile(locateSecondFile(path))
 }
 
-const ignoreProblem = (): void => undefined
-const readNewerFile = (path: string): NewerFile => readJsonFile(newerSettingsPath(path), newerFile, initialNewer, ignoreProblem)
-
-export function writeSettingsFiles(path: string, { profiles, unreadable, ...main }: SettingsContent): void {
-  const stored = profiles.map(toStoredProfile)
-  const newerProfiles = [...stored.filter(it => !isReadByFirstRelease(it)), ...unreadable]
-  const newerBefore = readNewerFile(path)
-  const newerAfter = { ...newerBefore, registryPort: main.registryPort, profiles: newerProfiles }
-  const hasNewerChanged = !isDeepStrictEqual(roundTripJson(newerBefore), roundTripJson(newerAfter))
-  if (hasNewerChanged) writeJsonFile(newerSettingsPath(path), newerAfter)
-  writeJsonFile(path, { ...main, profiles: stored.filter(isReadByFirstRelease) })
+/** Reads either version. An invalid file is renamed and reported. */
+export function readSettings(path: string, onProblem: (problem: string) => void): SettingsContent {
+  // The second file is read first, because another process may delete it as soon as it has migrated the main one.
+  const second = readJsonFile(locateSecondFile(path), movedFields, noFields, onProblem)
+  return toContent(readJsonFile(path, settingsFile, { ...noFields, ...initialPreferences }, onProblem, version), second)
 }
 
-/** Returns the value as it would be read back from a file, that is, without its undefined fields. */
-const roundTripJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+/** Like `readSettings`, but changes no file. One that is invalid or newer counts as empty. */
+export function peekSettings(
+  path: string,
+  readJson: (path: string) => unknown = tryReadJson,
+): Pick<SettingsContent, 'profiles' | 'registryPort'> {
+  const read = (file: string) => movedFields.safeParse(readJson(file)).data ?? noFields
+  const second = read(locateSecondFile(path))
+  return toContent(read(path), second)
+}
 
-/** Parses the saved connections from the content of either settings file. Throws if it is invalid. */
-export const parseSavedProfiles = (text: string): readonly ConnectionProfile[] =>
-  parseProfiles(z.object({ profiles: z.array(z.unknown()) }).parse(JSON.parse(text)).profiles).profiles
+export const isSettingsFileValid = (path: string): boolean => settingsFile.safeParse(tryReadJson(path)).success
 
-function parseProfiles(profiles: readonly unknown[]): Pick<SettingsContent, 'profiles' | 'unreadable'> {
-  const read = profiles.map(raw => ({ raw, parsed: storedProfile.safeParse(raw) }))
+/** If so, the next `writeSettings` migrates the files. */
+export const needsMigration = (path: string): boolean =>
+  existsSync(locateSecondFile(path)) || settingsFile.safeParse(tryReadJson(path)).data?.version === 1
+
+/** Replacing the main file commits a migration: from then on, the second file is ignored. So a crash at any point loses nothing. */
+export function writeSettings(path: string, { profiles, unreadable, ...others }: SettingsContent): void {
+  writeJsonFile(path, { version, ...others, connections: [...profiles, ...unreadable] })
+  if (!existsSync(locateSecondFile(path))) return
+  // After a power failure, the deletion must not have outlived the replacement.
+  nodeDisk.syncDirectory(dirname(path))
+  discardPathSync(locateSecondFile(path))
+}
+
+function toContent<Main extends MovedFields>(main: Main, second: MovedFields) {
+  const { version: storedVersion, registryPort: port, connections, profiles, ...others } = main
+  const isFirstVersion = storedVersion === 1
+  // A crash may have left a connection in both files of version 1. The one in the second file wins, because it has the tunnel.
+  const stored = [...profiles, ...(isFirstVersion ? second.profiles : []), ...connections]
+  const profilesById = new Map(stored.map(it => [getProfileId(it), flattenProfile(it)]))
+  return {
+    ...others,
+    registryPort: (isFirstVersion && port === undefined ? second.registryPort : port) ?? null,
+    ...parseProfiles([...profilesById.values()]),
+  }
+}
+
+/** How version 1 stores a connection with a tunnel, or with some OAuth or Kerberos settings. */
+const nestedProfile = z.object({ id: z.string(), version: z.literal([2, 3, 4]), connection: z.looseObject({}) })
+
+function flattenProfile(raw: unknown): unknown {
+  const { data } = nestedProfile.safeParse(raw)
+  return data === undefined ? raw : { ...data.connection, id: data.id }
+}
+
+function parseProfiles(stored: readonly unknown[]): Pick<SettingsContent, 'profiles' | 'unreadable'> {
+  const read = stored.map(raw => ({ raw, parsed: profile.safeParse(raw) }))
   return {
     profiles: read.flatMap(({ parsed }) => (parsed.success ? [parsed.data] : [])),
     unreadable: read.flatMap(({ raw, parsed }) => (parsed.success ? [] : [raw])),
@@ -118,33 +155,24 @@ const getProfileId = (raw: unknown): unknown => (typeof raw === 'object' && raw 
  * then, and takes precedence.
  */
 export function mergeRenamedSettings(path: string, current: SettingsContent): SettingsContent | undefined {
-  const renamedFile = readRenamedSettings(`${path}.bad`)
+  const renamedFile = settingsFile.safeParse(tryReadJson(`${path}.bad`)).data
   if (renamedFile === undefined) return undefined
-  const { profiles: renamedProfiles, ...renamedSettings } = renamedFile
+  const renamed = toContent(renamedFile, noFields)
   const knownIds = new Set([...current.profiles, ...current.unreadable].map(getProfileId))
-  const recovered = parseProfiles(renamedProfiles.filter(it => !knownIds.has(getProfileId(it))))
+  const isNew = (entry: unknown) => !knownIds.has(getProfileId(entry))
   const changedSettings = Object.entries(current).filter(([key, value]) => !isDeepStrictEqual(value, getInitialValue(key)))
   return {
     ...current,
-    ...renamedSettings,
+    ...renamed,
     ...Object.fromEntries(changedSettings),
-    registryPort: current.registryPort ?? renamedSettings.registryPort ?? null,
-    window: { ...renamedSettings.window, ...current.window },
-    profiles: [...current.profiles, ...recovered.profiles],
-    unreadable: [...current.unreadable, ...recovered.unreadable],
+    registryPort: current.registryPort ?? renamed.registryPort,
+    window: { ...renamed.window, ...current.window },
+    profiles: [...current.profiles, ...renamed.profiles.filter(isNew)],
+    unreadable: [...current.unreadable, ...renamed.unreadable.filter(isNew)],
   }
 }
 
-const getInitialValue = (key: string): unknown => (initialMain as Record<string, unknown>)[key]
+const getInitialValue = (key: string): unknown => (initialPreferences as Record<string, unknown>)[key]
 
 /** Call this after saving the result of `mergeRenamedSettings`, so that a connection that is deleted later does not come back. */
 export const markRestored = (path: string): void => renamePathSync(`${path}.bad`, `${path}.restored`)
-
-function readRenamedSettings(path: string): MainFile | undefined {
-  if (!existsSync(path)) return undefined
-  try {
-    return mainFile.parse(JSON.parse(readFileSync(path, 'utf8')))
-  } catch {
-    return undefined
-  }
-}

@@ -1,18 +1,18 @@
 // The settings of the app: preferences, saved connections (profiles), and the addresses of Kafka Connect and AWS Glue. Several running
 // instances may share the files. The preference `window` holds the UI's own state as text values. The open tabs are part of `window`
 // for callers, but are stored in a separate file.
-import { readFileSync, unwatchFile, watchFile } from 'node:fs'
+import { unwatchFile, watchFile } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { connectSettings } from '../contract/calls/connect.ts'
 import { glueSettings } from '../contract/calls/registry.ts'
 import type { GlueSettings, Preferences, RegistrySettings } from '../contract/views/app.ts'
 import {
+  isSettingsFileValid,
   markRestored,
-  lacksFields,
-  readSettingsFiles,
-  parseSavedProfiles,
   mergeRenamedSettings,
-  writeSettingsFiles,
+  needsMigration,
+  readSettings,
+  writeSettings,
   type ConnectionProfile,
   type SettingsContent,
 } from './settings-files.ts'
@@ -55,17 +55,16 @@ export function openSettings(
   instanceKey = localClusterInstance,
   timers?: Timers,
 ): Settings {
-  // This caches the content of the files. Its `change` applies a function to the content that is currently saved, and writes the result.
+  // This caches the content of the file. Its `change` applies a function to the content that is currently saved, and writes the result.
   const settings = sharedValue<SettingsContent>({
     timers,
     folder: dirname(path),
-    read: () => readSettingsFiles(path, onProblem),
-    write: value => writeSettingsFiles(path, value),
+    read: () => readSettings(path, onProblem),
+    write: value => writeSettings(path, value),
     onUnsaved: error => onProblem(`settings could not be saved: ${error.message}`),
   })
   restoreRenamedSettings(path, settings, onProblem)
-  // If the file lacks some fields, this empty change rewrites it with all of them.
-  if (lacksFields(path)) settings.change(current => current)
+  if (needsMigration(path)) settings.change(current => current)
   const tabs = openStoredTabs(join(dirname(path), 'tabs.json'), instanceKey, onProblem)
   const preferences = (): Preferences => {
     const { theme, density, timeZone, window, schemaFolder, registryPort } = settings.value
@@ -118,14 +117,8 @@ export function openSettings(
  */
 function watchSettings(path: string, interval: number, onChange: () => void): () => void {
   const onPoll = () => {
-    try {
-      // The file may be invalid for a moment, as while a user is editing it. A reload would then rename it as damaged, so it is parsed
-      // here first, only to see whether that throws.
-      parseSavedProfiles(readFileSync(path, 'utf8'))
-    } catch {
-      return
-    }
-    onChange()
+    // The file may be invalid for a moment, as while a user is editing it. A reload would then rename it as damaged.
+    if (isSettingsFileValid(path)) onChange()
   }
   watchFile(path, { interval, persistent: false }, onPoll)
   return () => unwatchFile(path, onPoll)

@@ -31,7 +31,7 @@ export interface TopicMarkStore {
   setNote(cluster: MarkedCluster, topic: string, text: string): void
 }
 
-/** Notes are stored in the file at `path`. Favourites are stored in the settings instead, where older releases also look for them. */
+/** Notes are stored in the file at `path`. Favourites are stored in the settings instead. */
 export function openTopicMarks(
   path: string,
   settings: Pick<Settings, 'preferences' | 'change'>,

@@ -12,7 +12,7 @@ import { newNotices, type Notices } from '../base/notices.ts'
 import type { LocalRegistry } from './local-registry.ts'
 import { messageOf, printError } from '../base/process/process-end.ts'
 import { discardPathSync } from '../base/files/file-operations.ts'
-import { rejectNewerFile } from '../settings/json-file.ts'
+import { rejectNewerSettings } from '../settings/settings-files.ts'
 import { runningFileOf } from '../settings/running-file.ts'
 import { listImportJournals, removeAbandonedStaging } from '../settings/directories.ts'
 import { createPrivateDirectory, dataDirectoryOf } from './data-directory.ts'
@@ -216,7 +216,7 @@ function prepareDataDirectory(options: AppOptions): string {
   const dataDirectory = dataDirectoryOf(options)
   refuseForeignFiles(dataDirectory)
   createPrivateDirectory(dataDirectory)
-  for (const file of ['settings.json', 'newer-settings.json']) rejectNewerFile(join(dataDirectory, file))
+  rejectNewerSettings(join(dataDirectory, 'settings.json'))
   return dataDirectory
 }
 

@@ -6,7 +6,7 @@ import { type ClientOptions, parseBootstrap } from '../../../broker-core/client/
 import type { ConnectionSecurity, GlueSettings } from '../../contract/views/app.ts'
 import type { PastedConnection } from '../../contract/views/pasted.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
-import { type ConnectionProfile, parseSavedProfiles } from '../../settings/settings-files.ts'
+import { type ConnectionProfile, peekSettings, rejectNewerSettings } from '../../settings/settings-files.ts'
 import { MissingSecretError } from '../../connections/authentication/saved-sasl.ts'
 import { glueSettings } from '../../contract/calls/registry.ts'
 import { MissingSecretFailure } from './secrets-advice.ts'
@@ -162,13 +162,12 @@ export type SavedConnection = Pick<
   readonly isLocal?: true
 }
 
+const locateSettings = (io: CommandIo): string => join(defaultFolder(io), 'settings.json')
+
 /** Lists the local cluster and the connections saved in the app. An invalid settings file is skipped, and stays unchanged. */
 export function listSavedConnections(io: CommandIo): readonly SavedConnection[] {
-  const folder = defaultFolder(io)
-  // `newer-settings.json` has the connections that the first release cannot read.
-  const saved = ['settings.json', 'newer-settings.json'].flatMap(file =>
-    readItemsFromFile(join(folder, file), io, parseSavedProfiles),
-  )
+  const readJson = (path: string) => readItemsFromFile(path, io, (text): unknown[] => [JSON.parse(text)])[0]
+  const saved = peekSettings(locateSettings(io), readJson).profiles
   // A project's directory that is rejected must not hide the user's own connections.
   return [...(undefinedOnError(() => listLocalConnection(clusterFolder(io), io)) ?? []), ...saved]
 }
@@ -179,6 +178,7 @@ export function savedConnection(name: string, io: CommandIo): SavedConnection {
   const found = connections.find(it => it.name === name) ?? connections.find(it => it.name.toLowerCase() === name.toLowerCase())
   if (found !== undefined) return found
   if (name === 'local' && findCommandProject(io).file !== undefined) throw notRunningFailure(clusterFolder(io))
+  rejectNewerSettings(locateSettings(io))
   const names = connections.map(it => it.name)
   const closestName = closest(name, names)
   const known = names.length === 0 ? 'there are none' : `there are ${names.slice(0, 20).join(', ')}`

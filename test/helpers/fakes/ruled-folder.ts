@@ -41,6 +41,8 @@ export class RuledFolder {
   isFull = false
   /** Called before each rename, so that a test can lock a file at a certain step. */
   beforeRename: (from: string, to: string) => void = () => undefined
+  /** Called before each operation in the folder, so that a test can see what a crash at that moment would leave. */
+  beforeOperation: () => void = () => undefined
   readonly #rules: FileRules
   readonly #openFiles = new Map<unknown, string>()
   readonly #locked = new Set<string>()
@@ -104,6 +106,7 @@ export class RuledFolder {
   #check(name: string, args: unknown[]): unknown[] {
     const given = args.slice(0, twoPaths.has(name) ? 2 : 1)
     if (!this.#isActive || !given.every(path => typeof path === 'string' && isWithin(path, this.path))) return args
+    this.beforeOperation()
     const paths = (given as string[]).map(path => this.#findSpelling(path))
     const [path = '', target = ''] = paths
     if (this.isFull && writes.includes(name) && !(name === 'mkdir' && existsSync(path))) throw systemError('ENOSPC', name, paths)

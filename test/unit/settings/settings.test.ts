@@ -57,7 +57,7 @@ describe('settings', () => {
     const path = join(folder, 'settings.json')
     const profile = { id: 'a', name: 'A', bootstrap: ['h:1'], readOnly: true, colour: null, security: null, registry: null }
     openSettings(path, () => undefined).changeProfiles(() => [profile])
-    expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ profiles: [profile] })
+    expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ connections: [profile] })
   })
 })
 

@@ -6,8 +6,6 @@ import { basename, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build } from 'vite'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { registryPorts } from '../../../src-main/settings/registry-ports.ts'
-import { parseSavedProfiles } from '../../../src-main/settings/settings-files.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'
 import { projectFolder } from '../../helpers/app/serve-process.ts'
 
@@ -45,7 +43,6 @@ const oauth = profile('oauth', {
     oauth: { tokenUrl: 'https://t/x', scope: null, extensions: {}, caPem: null, command: null },
   }),
 })
-const anyName = profile('any-name', { security: signIn({ verifyName: false }) })
 const plain = profile('plain', { security: signIn({ verifyName: true, oauth: null, aws: null }) })
 const idsOf = (profiles: readonly { readonly id: string }[]) => profiles.map(({ id }) => id).toSorted()
 
@@ -101,52 +98,30 @@ describe('settings that several processes have open', () => {
   })
 })
 
-describe('an older release', () => {
-  it('finds only connections that it can read, and loses no others when it saves', () => {
-    const path = newPath()
-    open(path).changeProfiles(() => [oauth, plain, anyName] as never)
-    open(path).change({ registryPort: 9000 })
-    const old = JSON.parse(readFileSync(path, 'utf8')) as { profiles: { id: string }[]; registryPort?: unknown }
-    expect(idsOf(old.profiles)).toEqual(['plain'])
-    // It adds a connection, and drops the fields that it does not know.
-    const { registryPort: _port, ...known } = old
-    writeFileSync(path, JSON.stringify({ ...known, theme: 'light', profiles: [...old.profiles, profile('added')] }))
-    const again = open(path)
-    expect(idsOf(again.profiles())).toEqual(['added', 'any-name', 'oauth', 'plain'])
-    expect(again.profiles().find(({ id }) => id === 'oauth')).toEqual(oauth)
-    expect(again.profiles().find(({ id }) => id === 'any-name')?.security?.verifyName).toBe(false)
-    expect(again.preferences()).toMatchObject({ theme: 'light', registryPort: 9000 })
-    expect(registryPorts(path)).toEqual([9000])
-    expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ registryPort: 9000 })
-  })
-
-  it('that has renamed the settings to .bad gets them back once, merged with what was saved since', () => {
-    const path = newPath()
-    const aside = { version: 1, theme: 'dark', density: 'compact', timeZone: 'UTC', window: {}, profiles: [oauth, plain] }
-    writeFileSync(`${path}.bad`, JSON.stringify(aside))
-    const since = { ...aside, theme: 'system', density: 'comfortable', timeZone: 'system', profiles: [profile('since')] }
-    writeFileSync(path, JSON.stringify(since))
-    const problems: string[] = []
-    const settings = openSettings(path, problem => problems.push(problem))
-    expect(idsOf(settings.profiles())).toEqual(['oauth', 'plain', 'since'])
-    expect(settings.preferences()).toMatchObject({ theme: 'dark', density: 'comfortable', timeZone: 'UTC' })
-    expect(problems).toEqual([expect.stringContaining('with 2 connections')])
-    settings.changeProfiles(all => all.filter(({ id }) => id !== 'oauth'))
-    expect(idsOf(open(path).profiles())).toEqual(['plain', 'since'])
-    expect(existsSync(`${path}.bad`)).toBe(false)
-  })
+it('settings that an older release has renamed to .bad come back once, merged with what was saved since', () => {
+  const path = newPath()
+  const aside = { version: 1, theme: 'dark', density: 'compact', timeZone: 'UTC', window: {}, profiles: [oauth, plain] }
+  writeFileSync(`${path}.bad`, JSON.stringify(aside))
+  const since = { ...aside, theme: 'system', density: 'comfortable', timeZone: 'system', profiles: [profile('since')] }
+  writeFileSync(path, JSON.stringify(since))
+  const problems: string[] = []
+  const settings = openSettings(path, problem => problems.push(problem))
+  expect(idsOf(settings.profiles())).toEqual(['oauth', 'plain', 'since'])
+  expect(settings.preferences()).toMatchObject({ theme: 'dark', density: 'comfortable', timeZone: 'UTC' })
+  expect(problems).toEqual([expect.stringContaining('with 2 connections')])
+  settings.changeProfiles(all => all.filter(({ id }) => id !== 'oauth'))
+  expect(idsOf(open(path).profiles())).toEqual(['plain', 'since'])
+  expect(existsSync(`${path}.bad`)).toBe(false)
 })
 
-it('entries that only a later release can read stay in the files', () => {
+it('entries that only a later release can read stay in the file', () => {
   const path = newPath()
   const later = profile('later', { security: signIn({ mechanism: 'OF-2030' }) })
   open(path).changeProfiles(() => [oauth, plain] as never)
-  const newer = path.replace('settings.json', 'newer-settings.json')
-  const content = JSON.parse(readFileSync(newer, 'utf8')) as { profiles: unknown[] }
-  writeFileSync(newer, JSON.stringify({ ...content, sound: 'on', profiles: [...content.profiles, later] }))
+  const content = JSON.parse(readFileSync(path, 'utf8')) as { connections: unknown[] }
+  writeFileSync(path, JSON.stringify({ ...content, sound: 'on', connections: [...content.connections, later] }))
   const settings = open(path)
   expect(idsOf(settings.profiles())).toEqual(['oauth', 'plain'])
   settings.changeProfiles(all => all.filter(({ id }) => id !== 'oauth'))
-  expect(JSON.parse(readFileSync(newer, 'utf8'))).toMatchObject({ sound: 'on', profiles: [later] })
-  expect(parseSavedProfiles(readFileSync(newer, 'utf8'))).toEqual([])
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ sound: 'on', connections: [{ id: 'plain' }, later] })
 })

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import * as fc from 'fast-check'
@@ -169,7 +168,7 @@ it("admits only clients that have the relay's token", async () => {
   expect(opened).toEqual([anywhere])
 })
 
-it('stores a tunneled connection so that older releases keep it but cannot use it, with separate secrets', () => {
+it('stores a tunneled connection with separate secrets', () => {
   const [folder, store] = [scratchFolder(), sessionSecrets()]
   const open = () =>
     openConnections({
@@ -178,16 +177,11 @@ it('stores a tunneled connection so that older releases keep it but cannot use i
       localBootstrap: undefined,
       opened: undefined,
     })
-  const stored = (file: string) => (JSON.parse(readFileSync(join(folder, file), 'utf8')) as { profiles: object[] }).profiles
   const profile = { name: 'far', bootstrap: ['kafka:9092'], readOnly: true, colour: null, security: null, registry: null }
   const route = { mappings: ['a=b'], tunnel: { kind: 'socks', host: 'proxy', port: 1080, username: 'sam' } } as const
   const { id } = open().add({ ...profile, route }, { socksPassword: 's0cks!' })
-  expect([stored('settings.json'), stored('newer-settings.json')]).toEqual([
-    [],
-    [{ id, version: 2, connection: { ...profile, route } }],
-  ])
   expect(open().get(id)).toMatchObject({ route, secretsKept: { route: ['socksPassword'] } })
   expect(store.read(id)).toBeUndefined()
   open().update(id, { route: null })
-  expect([stored('settings.json'), stored('newer-settings.json')]).toEqual([[{ id, ...profile }], []])
+  expect(open().get(id).route).toBeNull()
 })

@@ -24,14 +24,13 @@ function newInstallation() {
     })
     return { connections, marks: openTopicMarks(join(folder, 'topic-notes.json'), settings, noProblem) }
   }
-  /** The only file of these that an older release reads and writes. */
-  const read = () => JSON.parse(readFileSync(path, 'utf8')) as { window: Record<string, string>; profiles: object[] }
-  return { folder, start, store, read, write: (content: object) => writeFileSync(path, JSON.stringify(content)) }
+  const read = () => JSON.parse(readFileSync(path, 'utf8')) as { window: Record<string, string>; connections: object[] }
+  return { start, store, read, write: (content: object) => writeFileSync(path, JSON.stringify(content)) }
 }
 
 const local = { connection: 'local', cluster: 'local' }
 
-it('shares favourites with older releases, and stores notes where they cannot drop them', () => {
+it('stores favourites in the settings, and notes in their own file', () => {
   const { start, read, write } = newInstallation()
   const { marks } = start()
   marks.setFavourite(local, 'orders', true)
@@ -43,14 +42,14 @@ it('shares favourites with older releases, and stores notes where they cannot dr
   expect(start().marks.read(local)).toEqual({ favourites: ['orders', 'payments'], notes: [{ topic: '__proto__', text: 'ours' }] })
 })
 
-it('keeps the address and the secrets of Kafka Connect while an older release changes the connection', () => {
+it('stores the address and the secrets of Kafka Connect apart from those of the connection', () => {
   const { start, store, read } = newInstallation()
   const connect = { url: 'http://worker:8083', username: 'anna' }
   const profile = { name: 'Staging', bootstrap: ['s:1'], readOnly: true, colour: null, security: null, registry: null }
   const before = start().connections
   const { id } = before.add({ ...profile, connect }, { password: 'old', connectPassword: 's3cret' })
   for (const fixed of ['local', 'opened']) before.update(fixed, { connect })
-  expect(read().profiles).toEqual([{ ...profile, id }])
+  expect(read().connections).toEqual([{ ...profile, id }])
   store.write(id, { password: 'new' })
 
   const { connections } = start()
@@ -60,8 +59,8 @@ it('keeps the address and the secrets of Kafka Connect while an older release ch
   expect([store.read(id), store.read(`${id}/connect`)]).toEqual([undefined, undefined])
 })
 
-it('stores a connection with newer OAuth settings, and its secret, where older releases cannot change them', () => {
-  const { start, store, folder } = newInstallation()
+it('stores an OAuth secret in its own entry', () => {
+  const { start, store } = newInstallation()
   const input = newConnection.parse({
     name: 'Staging',
     bootstrap: ['s:1'],
@@ -72,7 +71,6 @@ it('stores a connection with newer OAuth settings, and its secret, where older r
     },
   })
   const { id } = start().connections.add(input, { oauthSecret: 's3cret' })
-  expect(JSON.parse(readFileSync(join(folder, 'newer-settings.json'), 'utf8')).profiles).toMatchObject([{ id, version: 3 }])
   expect(store.read(id)).toBeUndefined()
 
   const { connections } = start()
@@ -87,12 +85,10 @@ it.each([
   { security: { protocol: 'sasl-tls', mechanism: 'OAUTHBEARER', oauth: { urlencodesHeader: true } } },
   { security: { protocol: 'sasl-tls', mechanism: 'GSSAPI', kerberos: { prefersTicketCache: true } } },
   { security: { protocol: 'sasl-tls', mechanism: 'GSSAPI', kerberos: { resolvesAliases: true } } },
-])('stores a login that older releases would change in a format that they cannot read: %j', login => {
-  const { start, folder } = newInstallation()
+])('stores a login without its secret: %j', login => {
+  const { start, read } = newInstallation()
   const input = newConnection.parse({ name: 'Staging', bootstrap: ['s:1'], ...login })
   const { id } = start().connections.add(input, { registryClientSecret: 's3cret' })
-  const stored = readFileSync(join(folder, 'newer-settings.json'), 'utf8')
-  expect(JSON.parse(stored).profiles).toMatchObject([{ id, version: 4 }])
-  expect(stored).not.toContain('s3cret')
+  expect(JSON.stringify(read())).not.toContain('s3cret')
   expect(start().connections.get(id)).toMatchObject({ ...login, secretsKept: { registryClientSecret: true } })
 })
