@@ -8,22 +8,7 @@ import { messageOf } from '../base/process/process-end.ts'
 import { YamlFields } from '../base/yaml/yaml-fields.ts'
 import type { SavedRecord, SavedSearch, AnySavedView, SavedView } from '../contract/calls/saved.ts'
 import { isOnlyQuery, searchToView } from '../shared/fields/saved-view.ts'
-import {
-  clusterSections,
-  entriesMax,
-  findSyntaxFormat,
-  formatWithCluster,
-  formatWithListSettings,
-  formatWithSchemaFields,
-  formatWithSchemaVersions,
-  formatWithTopicSets,
-  formatWithViews,
-  type Lists,
-  oldestFormat,
-  parseAsText,
-  readLists,
-  readRoot,
-} from './saved-format.ts'
+import { clusterSections, entriesMax, type Lists, newestFormat, parseAsText, readLists, readRoot } from './saved-format.ts'
 import { formatSavedRecord, type YamlEntry } from './saved-record-format.ts'
 import { formatView, readView } from './saved-view-format.ts'
 
@@ -63,7 +48,7 @@ function addListSettings(text: string, change: ViewChange): ViewChange {
   return { ...change, before: addTo(before), after: after && addTo(after) }
 }
 
-/** A view that consists only of a query is stored in the list `searches`, which earlier releases can read too. */
+/** A view that consists only of a query is stored in the list `searches`. */
 function changeView(text: string, { before, after }: ViewChange): string {
   if (after !== null) assertReadable(after)
   const { searches } = readLists(parseAsText(text))
@@ -111,7 +96,8 @@ function changeEntry(text: string, list: keyof Lists, before: YamlEntry | null, 
   const { document } = parsed
   const expected = { lists: expectedLists, sections: readClusterSections(document) }
   editList(document, list, index, before, after)
-  updateFormat(document, list, expectedLists)
+  if (list === 'views' && expectedLists.views.length === 0) document.delete('views')
+  document.set('format', String(newestFormat))
   return printVerified(document, expected)
 }
 
@@ -180,21 +166,6 @@ function editFields(document: Document, node: YAMLMap, before: YamlEntry, after:
     if (value === undefined) node.delete(name)
     else node.set(name, typeof value === 'string' ? value : createNode(document, value))
   }
-}
-
-/** Raises the file's format number if the entries need it. It is lowered again when views no longer do, for earlier releases. */
-function updateFormat(document: Document, changedList: keyof Lists, { records, searches, views }: YamlLists): void {
-  const hasSchemaVersions = records.some(record => (record['keyVersion'] ?? record['valueVersion']) !== undefined)
-  const neededByRecords = hasSchemaVersions ? formatWithSchemaVersions : oldestFormat
-  const neededByLists = views.length > 0 ? formatWithViews : neededByRecords
-  const neededBySections = clusterSections.some(name => document.has(name)) ? formatWithCluster : oldestFormat
-  const neededFormat = Math.max(neededByLists, neededBySections, ...[...searches, ...views].map(readBack).map(findSyntaxFormat))
-  const format = Number(document.get('format'))
-  const isLastViewGone = changedList === 'views' && views.length === 0
-  if (isLastViewGone) document.delete('views')
-  const isSyntaxFormat = [formatWithSchemaFields, formatWithTopicSets, formatWithListSettings].includes(format)
-  const mayLower = isSyntaxFormat || (isLastViewGone && format !== formatWithCluster)
-  if (mayLower || neededFormat > format) document.set('format', String(neededFormat))
 }
 
 /** Prints the document, and checks that the text has the expected entries. With YAML anchors, one edit can also change other entries. */

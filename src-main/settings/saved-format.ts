@@ -1,6 +1,6 @@
 // Parses the YAML file of saved records and views. The file has a format number and up to three lists of named entries:
 //
-//   format: 3
+//   format: 7
 //   records: [{ name: New order, topic: orders, value: hello }]   # records to produce
 //   views: [{ name: Last hour, topic: orders, from: -1h }]        # ways to show a topic
 //   searches: [{ name: Failed, query: status:FAILED }]            # views that consist only of a query
@@ -13,28 +13,21 @@ import { parseYaml } from '../base/yaml/yaml-document.ts'
 import { FieldError, YamlFields } from '../base/yaml/yaml-fields.ts'
 import type { AnySavedView, TopicSetView, SavedEntries, SavedRecord, SavedView, SavedWarning } from '../contract/calls/saved.ts'
 import { savedNameCharsMax } from '../contract/limits.ts'
-import { searchToView, usesListSettings, usesNewerSyntax, usesTopicSets } from '../shared/fields/saved-view.ts'
+import { searchToView } from '../shared/fields/saved-view.ts'
 import { readRecord } from './saved-record-format.ts'
 import { readView } from './saved-view-format.ts'
 
-/** A file gets a higher format number only when it needs it, so that earlier releases can still read the files that do not. */
 export const oldestFormat = 1
-export const formatWithSchemaVersions = 2
-export const formatWithViews = 3
-/** See `usesNewerSyntax`. */
-export const formatWithSchemaFields = 4
+const formatWithViews = 3
 export const formatWithCluster = 5
-/** See `usesTopicSets`. */
-export const formatWithTopicSets = 6
-/** See `usesListSettings`. */
-export const formatWithListSettings = 7
+/** Every change writes this number. */
+export const newestFormat = 7
 export const clusterSections = ['cluster', 'topics', 'schemas', 'seeds']
-export const newestFormat = formatWithListSettings
 const formatNumberMax = 1_000
 export const entriesMax = 1_000
 /** Lets every entry of a list use the same anchor. */
 export const aliasesMax = 2 * entriesMax
-export const emptySavedText = `# Saved records and views for Brokerbench.\nformat: 1\n`
+export const emptySavedText = `# Saved records and views for Brokerbench.\nformat: ${newestFormat}\n`
 
 type ParsedFile = ReturnType<typeof parseYaml>
 
@@ -54,7 +47,7 @@ function convertScalar(name: unknown, value: unknown): unknown {
   return isFlag && /^(true|false)$/i.test(value) ? value.toLowerCase() === 'true' : value
 }
 
-/** The lists of the file. Views that are only a query are kept under `searches`, which earlier releases can read. */
+/** The lists of the file. Views that are only a query are kept under `searches`. */
 export interface Lists {
   readonly records: readonly SavedRecord[]
   readonly searches: readonly SavedView[]
@@ -71,7 +64,7 @@ export function parseSaved(text: string): SavedEntries {
     searches: lists.searches.map(({ name, query, caseSensitive }) => ({ name, query, caseSensitive })),
     views: [...lists.views.filter(view => view.topics === undefined), ...lists.searches],
     ...(topicSetViews.length > 0 && { topicSetViews }),
-    warnings: [...listWarnings(parsed, lists), ...listFormatWarnings(parsed, lists)],
+    warnings: listWarnings(parsed, lists),
   }
 }
 
@@ -134,24 +127,6 @@ function listWarnings(parsed: ParsedFile, lists: Lists): SavedWarning[] {
       })),
     )
   })
-}
-
-/** A file that was edited by hand may lack the format number that keeps earlier releases from misreading it. */
-function listFormatWarnings({ document, findLine }: ParsedFile, { views, searches }: Lists): SavedWarning[] {
-  return [...views, ...searches].flatMap(view => {
-    const format = findSyntaxFormat(view)
-    if (Number(document.get('format')) >= format) return []
-    const release = format >= formatWithTopicSets ? 'An earlier Brokerbench' : 'Brokerbench 0.4.0'
-    const message = `line ${findLine(['format'])}: ${release} does not understand this view. Write "format: ${format}".`
-    return { list: 'views', name: view.name, message }
-  })
-}
-
-/** Returns the format number that the content of a view or search needs. */
-export function findSyntaxFormat(view: AnySavedView): number {
-  if (usesListSettings(view)) return formatWithListSettings
-  if (usesTopicSets(view)) return formatWithTopicSets
-  return usesNewerSyntax(view) ? formatWithSchemaFields : oldestFormat
 }
 
 /** Returns the YAML parser's warnings about one entry of a list, and any warning about the quotes of the entry's query. */

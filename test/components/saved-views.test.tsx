@@ -84,17 +84,15 @@ it('says that a linked view is missing, and renames and deletes another', async 
   ])
 })
 
-it('saves no columns that the user has not chosen, and warns of format 7 only for a view that needs it', async () => {
+it('saves no columns that the user has not chosen', async () => {
   const { bridge, user } = await open('Large', { ...large, columns: null, order: null })
   await chooseEntry(user, 'Save this view…')
-  expect(screen.queryByText(/Teammates/)).toBeNull()
   await press(user, 'Replace view')
   await press(user, 'View')
   await press(user, 'Columns')
   await user.click(await screen.findByRole('menuitemcheckbox', { name: /^Offset/ }))
   await user.keyboard('{Escape}{Escape}')
   await chooseEntry(user, 'Save this view…')
-  await screen.findByText(/Teammates with Brokerbench 0\.6\.0/)
   await press(user, 'Replace view')
   const plain = { ...large, columns: null, order: null }
   expect(bridge.inputs('saved.changeAnyView').map(({ after }) => after)).toEqual([plain, { ...plain, hiddenColumns: ['offset'] }])

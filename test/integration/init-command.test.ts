@@ -31,7 +31,7 @@ it('adds to a file of saved records', async () => {
   const saved = '# Ours\r\nformat: 1 # old\r\nrecords:\r\n-   { name: A, topic: a, value: 007 }'
   writeFileSync(file, saved)
   await init()
-  expect(readFileSync(file, 'utf8')).toContain(saved.replace('format: 1', 'format: 5'))
+  expect(readFileSync(file, 'utf8')).toContain(saved.replace('format: 1', 'format: 7'))
   expect(readProject(file).description.topics).toHaveLength(1)
 })
 

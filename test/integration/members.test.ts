@@ -172,6 +172,6 @@ describe('brokers join and leave the local cluster', () => {
     await bench.caughtUp()
     expect(await replicasOf('t')).toEqual([[2]])
     expect(existsSync(join(folder, 'replication-throttles.json'))).toBe(true)
-    await expect.poll(() => readFileSync(join(folder, 'replication-throttles.json'), 'utf8')).toBe('{}\n')
+    await expect.poll(() => readFileSync(join(folder, 'replication-throttles.json'), 'utf8')).toContain('"overrides": []')
   })
 })

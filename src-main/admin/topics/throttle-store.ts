@@ -50,8 +50,7 @@ export function openThrottleStore(path: string, reportProblem: (problem: string)
   return {
     read: () => current,
     write(overrides) {
-      // Earlier releases can open the data directory again once nothing is throttled.
-      writeJsonFile(path, overrides.length === 0 ? {} : { version, overrides })
+      writeJsonFile(path, { version, overrides })
       current = overrides
     },
   }

@@ -3,10 +3,6 @@
 import type { AnySavedView, SavedEntries, SavedSearch, SavedView } from '../../contract/calls/saved.ts'
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { tryParseField } from '../../contract/fields/record-field.ts'
-import { parseQuery } from '../query/parse-query.ts'
-import { listTerms } from '../query/query-node.ts'
-import { parseTime } from '../time/parse-time.ts'
 import { parseOffset } from '../text/offset-text.ts'
 import { parseRange } from '../time/pasted-time.ts'
 
@@ -34,34 +30,11 @@ export const searchToView = ({ name, query, caseSensitive }: SavedSearch): Saved
 export const isOnlyQuery = (view: AnySavedView): boolean =>
   view.topics === undefined &&
   view.query !== '' &&
-  !usesListSettings(view) &&
+  (view.live ?? view.muted ?? view.shownColumns ?? view.hiddenColumns) === undefined &&
   Object.entries(defaults).every(([name, value]) => view[name as keyof SavedView] === value)
 
 /** Times such as `-30d` can be validated with a fixed date as the current time. */
 export const validationTime = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
-
-/** Whether a view has what 0.4.0 does not know. That release would search for `[schema.type]:Order` as text, and reject the rest. */
-export function usesNewerSyntax(view: SavedView): boolean {
-  const { from, until, offset } = view
-  const hasSchemaField = listUsedFields(view).some(field => field?.root === 'schema')
-  const hasPastedTime = [from, until].some(
-    time => time !== null && time !== 'earliest' && 'problem' in parseTime(time, validationTime),
-  )
-  return hasSchemaField || hasPastedTime || offset?.includes('..') === true
-}
-
-/** Releases from before topic sets would reject such a view, or search for `[topic]:orders` as text. */
-export const usesTopicSets = (view: AnySavedView): boolean =>
-  view.topics !== undefined || listUsedFields(view).some(field => field?.root === 'topic')
-
-/** Whether a view has any of the `ListSettings`, which 0.6.0 does not know. */
-export const usesListSettings = ({ live, muted, shownColumns, hiddenColumns }: AnySavedView): boolean =>
-  (live ?? muted ?? shownColumns ?? hiddenColumns) !== undefined
-
-function listUsedFields({ query, columns, order }: SavedView) {
-  const queryFields = listTerms(parseQuery(query).root).flatMap(({ term }) => (term.kind === 'condition' ? [term.field] : []))
-  return [...queryFields, ...[...(columns ?? []), ...(order === null ? [] : [order.by])].map(tryParseField)]
-}
 
 export const listAllViews = ({ views, topicSetViews = [] }: SavedEntries): AnySavedView[] => [...views, ...topicSetViews]
 

@@ -2,6 +2,8 @@
 // versions, and a release of the app rejects a file whose version is newer than the ones it knows.
 import type { Masking } from '../../contract/masking.ts'
 
+export const newestRulesVersion = 3
+
 /** Returns the oldest version of the file format that supports all of these options. */
 export function findRulesVersion({ anonymize, proposed, keep, keepSafe, rules, names }: Masking): number {
   const usesVersion3Options = (names ?? keepSafe) !== undefined
@@ -10,17 +12,15 @@ export function findRulesVersion({ anonymize, proposed, keep, keepSafe, rules, n
   return usesVersion2Options ? 2 : 1
 }
 
-/** Uses the oldest version possible, so that earlier releases can read the file. */
+/** Rules of version 1 keep that version, because their pseudonyms depend on it. */
 export function formatRulesFile(options: Masking): string {
-  // `unmaskable` and `times` are options of a single run, so they are not saved. The version is computed again.
-  const { version: _version, unmaskable: _unmaskable, times: _times, ...content } = options
+  // `unmaskable` and `times` are options of a single run, so they are not saved.
+  const { version = newestRulesVersion, unmaskable: _unmaskable, times: _times, ...content } = options
   // Each element of a list gets its own line.
   const formatValue = (value: unknown) =>
     Array.isArray(value) && value.length > 0
       ? `[\n${value.map(it => `    ${JSON.stringify(it)}`).join(',\n')}\n  ]`
       : JSON.stringify(value)
-  const version = findRulesVersion(content)
-  // A file of version 1 has no `version` property.
-  const properties = Object.entries({ ...(version > 1 && { version }), ...content })
+  const properties = Object.entries({ version, ...content })
   return `{\n${properties.map(([name, value]) => `  "${name}": ${formatValue(value)}`).join(',\n')}\n}\n`
 }

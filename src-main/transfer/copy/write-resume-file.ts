@@ -11,21 +11,13 @@ export interface ResumeTarget {
   readonly fields: z.output<typeof resumeFields>
 }
 
-/** The version for a copy without masking. */
-export const plainFileVersion = 1
-/**
- * The version for a copy with masking. Earlier releases wrote 2 or 3, and compute different pseudonyms. The higher version makes them
- * reject this file, instead of continuing the copy with their own pseudonyms.
- */
-export const maskedFileVersion = 4
-/** The same, if the pseudonyms depend on a partitioner that 0.4.0 does not know. */
-const maskedWithPartitionersVersion = 5
+/** Raise it when pseudonyms change, so that an earlier release cannot continue the copy with its own. */
+export const resumeFileVersion = 5
 
 /** The position is null when the copy is complete. */
 export function writeResumeFile({ path, fields }: ResumeTarget, position: CopyPosition | null): void {
-  const version = position?.masking?.partitioners === undefined ? fields.version : maskedWithPartitionersVersion
   try {
-    writeJsonFile(path, { ...fields, version, position })
+    writeJsonFile(path, { ...fields, position })
   } catch (error) {
     throw refused(`cannot write ${path}: ${messageOf(error)}`)
   }

@@ -26,7 +26,7 @@ function createProject(files: Readonly<Record<string, string>> = {}) {
 
 const withSeed = (fields: string) => `seeds: [{topic: a, ${fields}}]\ntopics: [a]\n`
 const withRecord = (fields: string) => withSeed(`records: [{${fields}}]`)
-const everyKey = `format: 5
+const everyKey = `format: 7
 # The cluster
 cluster: {brokers: 3, port: 9092, registryPort: 8081, uiPort: 0, properties: {auto.create.topics.enable: false}}
 topics:

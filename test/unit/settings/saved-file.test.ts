@@ -26,7 +26,7 @@ const order: SavedRecord = {
 const addRecord = (after: SavedRecord) => ({ list: 'records', before: null, after }) as const
 
 const handWritten = `# Our test data
-format: 1
+format: 7
 
 records:
   # Billing rejects this one.
@@ -58,7 +58,7 @@ async function openTeamFile(text = handWritten) {
 
 describe('the format', () => {
   it('writes only what differs from the defaults', () => {
-    expect(changeSaved('format: 1\nrecords: []\n', addRecord(order))).toBe(`format: 1
+    expect(changeSaved('format: 1\nrecords: []\n', addRecord(order))).toBe(`format: 7
 records:
   - name: Order
     topic: orders
@@ -144,8 +144,8 @@ records:
 
 describe('the file', () => {
   it.each([
-    ['format: 1', 'format: 8\nlater: true', 'line 2: This file has format 8, which needs a newer Brokerbench.'],
-    ['format: 1', 'services: {}', 'line 1: A file of saved records and views begins with "format: 1".'],
+    ['format: 7', 'format: 8\nlater: true', 'line 2: This file has format 8, which needs a newer Brokerbench.'],
+    ['format: 7', 'services: {}', 'line 1: A file of saved records and views begins with "format: 1".'],
     ['key:', 'kye:', 'line 8: A record has no "kye". Did you mean "key"?'],
     ['007', '{{uuid}}', 'line 8: "key" must be a text (quote it'],
     ['9007199254740993.10', '', 'line 9: A record needs either "value" or "tombstone: true".'],

@@ -36,10 +36,11 @@ const lyon = savedView.parse({
 })
 const change = (text: string, before: AnySavedView | null, after: AnySavedView | null) =>
   changeSaved(text, { list: 'views', before, after })
+const raised = released.replace('format: 1', 'format: 7')
 const withLyon = change(released, null, lyon)
 
-it('writes a view in a new format, and restores the old one when the last view is deleted', () => {
-  expect(withLyon).toBe(`${released.replace('format: 1', 'format: 3')}views:
+it('writes a view in the newest format, and removes the list with its last view', () => {
+  expect(withLyon).toBe(`${raised}views:
   - name: Lyon
     topic: orders
     from: -1h
@@ -54,37 +55,12 @@ it('writes a view in a new format, and restores the old one when the last view i
   const searches = [{ name: 'Large', query: 'total>100', caseSensitive: false }]
   expect(parseSaved(withLyon)).toMatchObject({ views: [lyon, large], searches, warnings: [] })
   expect(parseSaved(withLyon.replace('read-uncommitted', 'read_uncommitted')).views[0]).toEqual(lyon)
-  expect(change(withLyon, lyon, null)).toBe(released)
+  expect(change(withLyon, lyon, null)).toBe(raised)
 })
 
-it('keeps the format of 0.3.0 for records, and for views that are only a query', () => {
-  const [refund] = parseSaved(released).records
-  const changed = changeSaved(released, { list: 'records', before: null, after: refund ? { ...refund, name: 'Copy' } : null })
-  expect(changed).toMatch(/format: 1\n.*name: Copy/s)
-  expect(change(released, large, { ...large, name: 'Big' })).toBe(released.replace('Large', 'Big'))
-  expect(change(released, null, { ...large, name: 'Big' })).toBe(`${released}  - name: Big\n    query: total>100\n`)
-})
-
-it('keeps the format of views when a record needs an earlier one', () => {
-  const [refund] = parseSaved(withLyon).records
-  const value = { encoding: 'registry', text: '{}', subject: 's', version: 1 } as const
-  const changed = changeSaved(withLyon, { list: 'records', before: refund ?? null, after: refund ? { ...refund, value } : null })
-  expect(changed).toContain('format: 3')
-  expect(change(changed, lyon, null)).toContain('format: 2')
-})
-
-it.each<Partial<SavedView>>([
-  { query: '-[schema.type]:Refund' },
-  { columns: ['[key.schema.id]'] },
-  { order: { by: '[schema.version]', descending: false } },
-  { offset: '0:5..9' },
-  { from: 'Nov 3, 2026 @ 09:00:00.000' },
-])('keeps 0.4.0 from reading a file for as long as a view has %j', setting => {
-  const view = { ...large, name: 'New', ...setting }
-  const text = change(withLyon, null, view)
-  expect([text.includes('format: 4'), parseSaved(text).warnings]).toEqual([true, []])
-  expect(parseSaved(text.replace('format: 4', 'format: 3')).warnings).toMatchObject([{ name: 'New' }])
-  expect(change(text, view, null)).toBe(withLyon)
+it('keeps a view that is only a query among the searches', () => {
+  expect(change(released, large, { ...large, name: 'Big' })).toBe(raised.replace('Large', 'Big'))
+  expect(change(released, null, { ...large, name: 'Big' })).toBe(`${raised}  - name: Big\n    query: total>100\n`)
 })
 
 it('has one set of names for searches and views', () => {
@@ -100,7 +76,7 @@ it('says why a view cannot be saved', () => {
 })
 
 it.each([
-  ['format: 3', 'format: 1', 'line 11: A file with "views" needs "format: 3".'],
+  ['format: 7', 'format: 1', 'line 11: A file with "views" needs "format: 3".'],
   ['name: Lyon', 'name: Large', 'line 12: The name "Large" is already in use.'],
   ['-1h', '03/04/2026', 'line 14: "from" is invalid'],
   ['-1h', '-1h\n    offset: 5', 'line 15: "offset" is invalid: give either'],
@@ -128,12 +104,11 @@ const decoders = [{ topic: 'orders', keyDecoder: 'auto', valueDecoder: 'base64>j
 const ofSet = (topics: object) => topicSetView.parse({ name: 'Set', topics, query: 'a', order: { by: '[topic]' }, decoders })
 
 it.each([{ kind: 'all' }, { kind: 'names', names: ['all', '007'] }, { kind: 'pattern', pattern: '[a-c].*' }])(
-  'keeps a view of %j apart, in format 6 only while it exists',
+  'keeps a view of %j apart',
   topics => {
     const view = ofSet(topics)
-    for (const original of [released, withLyon, 'format: 5\ntopics: [orders]\n']) {
+    for (const original of [raised, withLyon, 'format: 7\ntopics: [orders]\n']) {
       const text = change(original, null, view)
-      expect(text).toContain('format: 6')
       expect(parseSaved(text)).toEqual({ ...parseSaved(original), topicSetViews: [view] })
       expect(change(text, view, null)).toBe(original)
       const other = ofSet({ kind: 'names', names: ['b'] })
@@ -141,11 +116,6 @@ it.each([{ kind: 'all' }, { kind: 'names', names: ['all', '007'] }, { kind: 'pat
     }
   },
 )
-
-it('needs format 6 for [topic], but not for a field named topic', () => {
-  expect(change(released, large, { ...large, query: '[topic]:a' })).toContain('format: 6')
-  expect(change(released, large, { ...large, query: 'topic:a' })).toContain('format: 1')
-})
 
 it.each([
   ['topics: orders', 'must be all, or a list'],
@@ -170,13 +140,12 @@ it.each<AnySavedView>([
   { ...large, name: 'New', shownColumns: ['size', 'customer.city'] },
   { ...large, name: 'New', hiddenColumns: ['partition'] },
   { ...ofSet({ kind: 'all' }), muted: ['007'] },
-])('has format 7 only while a view needs it (%#)', view => {
-  for (const original of [released, withLyon, 'format: 5\ntopics: [orders]\n']) {
+])("reads back the settings of a view's list (%#)", view => {
+  for (const original of [raised, withLyon, 'format: 7\ntopics: [orders]\n']) {
     const text = change(original, null, view)
     const { views, topicSetViews = [], warnings } = parseSaved(text)
-    expect([text.includes('format: 7'), warnings]).toEqual([true, []])
+    expect(warnings).toEqual([])
     expect([...views, ...topicSetViews]).toContainEqual(view)
-    expect(parseSaved(text.replace('format: 7', 'format: 6')).warnings).toMatchObject([{ name: view.name }])
     expect(change(text, view, null)).toBe(original)
   }
 })

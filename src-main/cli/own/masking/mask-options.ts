@@ -7,7 +7,7 @@ import { keepRule, maskingRules, maskRule, type Masking, type MaskRule } from '.
 import type { CopyProgress } from '../../../contract/views/copy.ts'
 import { formatSafeValues, howToMaskInCli, safeValuesCaution } from '../../../shared/wording/mask-report.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { findRulesVersion } from '../../../shared/wording/rules-file.ts'
+import { findRulesVersion, newestRulesVersion } from '../../../shared/wording/rules-file.ts'
 import { pseudonymKinds, timeChoices, unmaskableChoices, type MaskProposal } from '../../../contract/views/masking.ts'
 import { maskingSecret, maskingSecretFile } from '../../../settings/masking-secret.ts'
 import { defaultFolder } from '../../connection/default-folder.ts'
@@ -126,17 +126,15 @@ function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, ruleText: stri
   throw new UsageFailure(`${option} ${ruleText}: ${describeProblem(error)}`)
 }
 
-const newestFileVersion = 3
-
 /** A rule without a topic applies to all of them. */
 const spansTopics = (rules: readonly MaskRule[]): boolean =>
   rules.some(({ topic }) => topic === null || topic !== rules[0]?.topic)
 
 function readRulesFile(path: string, io: CommandIo): Masking {
   const { version = 1, ...content } = readJsonObject(io, path) as { readonly version?: unknown }
-  if (version !== 1 && version !== 2 && version !== newestFileVersion)
+  if (version !== 1 && version !== 2 && version !== newestRulesVersion)
     throw new CommandFailure(
-      `${path}: this release reads the versions 1 to ${newestFileVersion}, but not ${JSON.stringify(version)}`,
+      `${path}: this release reads the versions 1 to ${newestRulesVersion}, but not ${JSON.stringify(version)}`,
     )
   const { data, error } = maskingRules.safeParse(content, { error: describeLimit })
   if (data === undefined) throw new CommandFailure(`${path}: ${describeProblem(error)}`)

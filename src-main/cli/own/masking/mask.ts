@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs'
 import { FailureError } from '../../../contract/failure.ts'
 import type { Masking } from '../../../contract/masking.ts'
-import { formatRulesFile } from '../../../shared/wording/rules-file.ts'
+import { findRulesVersion, formatRulesFile } from '../../../shared/wording/rules-file.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import type { MaskPreview, MaskProposal, NameGroup } from '../../../contract/views/masking.ts'
 import { previewMasking, proposeMasking } from '../../../masking/preview-masking.ts'
@@ -117,7 +117,6 @@ const mayBeFieldNames = (group: NameGroup): boolean => group.kind !== 'data'
 
 /** Adds the names that look like field names to those that are already confirmed. */
 function confirmNames(topic: string, masking: Masking, nameGroups: readonly NameGroup[]): Masking {
-  if (masking.version === 1) throw new CommandFailure('a rules file of version 1 cannot have names: give it "version": 2 first')
   const { names: namesByTopic = [] } = masking
   const newNames = new Set(nameGroups.filter(mayBeFieldNames).flatMap(it => it.names))
   // `keep` has the confirmed names of a topic, which masking leaves unchanged.
@@ -146,6 +145,9 @@ function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void 
   // Two settings need no rules: `anonymize` masks every field, and `proposed` masks the fields that look private.
   const masksNothing = ruleCount === 0 && !masking.anonymize && !masking.proposed
   if (masksNothing) throw new CommandFailure(`no field looks private, so ${out} was not written`)
+  // Raising the version would change the pseudonyms.
+  if (masking.version === 1 && findRulesVersion(masking) > 1)
+    throw new CommandFailure('a rules file of version 1 can only have rules for fields: give it "version": 2 first')
   try {
     writeFileSync(out, formatRulesFile(masking), { flag: 'wx' })
   } catch (error) {

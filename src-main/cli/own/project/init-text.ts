@@ -6,7 +6,7 @@ import type { DeclaredSchema, DeclaredTopic } from '../../../settings/project/cl
 import { editorSchemaName } from '../../../settings/project/editor-schema.ts'
 import { projectDataName } from '../../../settings/project/find-project.ts'
 import { extensionsBySchemaType } from '../../../settings/project/read-schemas.ts'
-import { formatWithCluster, parseAsText } from '../../../settings/saved-format.ts'
+import { newestFormat, parseAsText } from '../../../settings/saved-format.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 
 const clusterSection = `# Start this cluster with "brokerbench up", and run that again after a change.
@@ -70,8 +70,8 @@ export function addSections(existing: string, sections: string): string {
   const [start, end] = isNode(format) ? (format.range ?? []) : []
   const head =
     start === undefined
-      ? `${text}format: ${formatWithCluster}\n`
-      : `${text.slice(0, start)}${Math.max(formatWithCluster, Number(String(format)) || 0)}${text.slice(end)}`
+      ? `${text}format: ${newestFormat}\n`
+      : `${text.slice(0, start)}${Math.max(newestFormat, Number(String(format)) || 0)}${text.slice(end)}`
   // An empty line would become part of a final `|+` block.
   return `${modeline}${head}${/[|>]\d?\+/.test(text) ? '' : '\n'}${sections}`
 }

@@ -8,12 +8,7 @@ import { plural } from '../../../shared/text/numbers.ts'
 import type { CopyPosition, CopyProgress } from '../../../contract/views/copy.ts'
 import type { CopyRequest } from '../../../transfer/copy/copy-context.ts'
 import { damagedReason } from '../../../transfer/copy/check-records.ts'
-import {
-  maskedFileVersion,
-  plainFileVersion,
-  type ResumeTarget,
-  writeResumeFile,
-} from '../../../transfer/copy/write-resume-file.ts'
+import { resumeFileVersion, type ResumeTarget, writeResumeFile } from '../../../transfer/copy/write-resume-file.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
@@ -71,7 +66,7 @@ function createResumeFields(
   nowMs: number,
 ): ResumeFields {
   return {
-    version: request.masking === undefined ? plainFileVersion : maskedFileVersion,
+    version: resumeFileVersion,
     choice: optionsText,
     times: { start: request.start, untilMs: request.untilMs },
     // A query can contain relative times, which a resumed copy must count from the same moment.

@@ -1,12 +1,6 @@
 import { type ReactNode, useState } from 'react'
 import type { SavedFileState, AnySavedView } from '../../../../src-main/contract/calls/saved.ts'
-import {
-  searchToView,
-  usesNewerSyntax,
-  listAllViews,
-  usesListSettings,
-  usesTopicSets,
-} from '../../../../src-main/shared/fields/saved-view.ts'
+import { searchToView, listAllViews } from '../../../../src-main/shared/fields/saved-view.ts'
 import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { decoderTitle } from '../../../common/decoders/decoder-choice.ts'
@@ -65,7 +59,6 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
     return replacedView && { action: labels.replace, hint: labels.replaces(shortenLabel(summarizeView(replacedView))) }
   }
   const unsavedFilterTexts = listUnsavedFilters(messages.searching).map(filterText)
-  const excludedRelease = findExcludedRelease(file, view)
   return (
     <NameDialog
       title={labels.title}
@@ -77,7 +70,6 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
       <Summary view={view} startChoice={messages.reading.choice} />
       {fullView.query !== '' && <Checkbox label={labels.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
       {unsavedFilterTexts.length > 0 && <p className="warn">{labels.leftOut(unsavedFilterTexts.join(', '))}</p>}
-      {excludedRelease !== undefined && <p className="muted">{labels.newFormat(excludedRelease)}</p>}
     </NameDialog>
   )
 }
@@ -89,19 +81,6 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
 function listUnsavedFilters({ fieldFilters, search }: Messages['searching']) {
   const linkedFilter = readLegacyLink(search.linked)
   return linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
-}
-
-/** Returns the newest release that can read a shared file now, but not once it has this view. */
-function findExcludedRelease(file: SavedFileState, view: AnySavedView): string | undefined {
-  const { isChosen: isSharedFile, views, searches } = file
-  if (!isSharedFile || listAllViews(file).some(usesListSettings)) return undefined
-  if (usesListSettings(view)) return '0.6.0'
-  if (listAllViews(file).some(usesTopicSets)) return undefined
-  if (usesTopicSets(view)) return '0.5.0'
-  if (views.some(usesNewerSyntax)) return undefined
-  if (usesNewerSyntax(view)) return '0.4.0'
-  // `views` includes the plain searches.
-  return view.topic !== null && views.length === searches.length ? '0.3.0' : undefined
 }
 
 function buildViewFromPage({ context, reading, searching, loadedRows, fields }: Messages, columns: ColumnsInView | null) {

@@ -55,7 +55,6 @@ export const texts = {
     decoders: 'Decoders',
     leftOut: (filters: string) => `The filters above the rows are not saved: ${filters}. Add them to the query to keep them.`,
     /** Shown if the view needs a newer format of the file in which a team shares its views. */
-    newFormat: (release: string) => `Teammates with Brokerbench ${release} cannot open a file that has such a view.`,
     saved: (name: string) => `Saved the view ${name}`,
   },
 
