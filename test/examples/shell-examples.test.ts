@@ -7,6 +7,8 @@ import {
   readCodeBlocks,
   startsServer,
 } from '../helpers/project/shell-examples.ts'
+import { createExampleError, isRetired } from '../helpers/releases/breaks.ts'
+import { findChangedExamples, readDocumentedExamples } from '../helpers/releases/documented.ts'
 
 const pages = pagesWithExamples.filter(page => readCodeBlocks(page).some(isRunnable))
 
@@ -40,6 +42,21 @@ it.each(pages.filter(page => !onlyReadsShop(page)))('the shell examples of %s su
   const app = await startExampleApp({ withShop: needsSampleShop(page) })
   onTestFinished(app.stop)
   await expectExamplesToSucceed(app, page)
+})
+
+const todaysBlocks = pages.flatMap(page => readCodeBlocks(page).filter(isRunnable))
+const changedPages = readDocumentedExamples().shell.filter(
+  ({ examples }) => findChangedExamples(examples, todaysBlocks).length > 0,
+)
+
+it.for(changedPages)('the shell examples that the latest release had in $page succeed', async ({ withShop, examples }) => {
+  const app = await startExampleApp({ withShop })
+  onTestFinished(app.stop)
+  const shell = app.openShell()
+  for (const example of examples.filter(({ name }) => !isRetired(name)))
+    await shell.run(example.code, { untilOutput: startsServer(example) }).catch((error: unknown) => {
+      throw createExampleError([example.name], error)
+    })
 })
 
 it('an example fails if one of its commands fails or finds nothing', async () => {

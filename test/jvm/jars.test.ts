@@ -11,7 +11,8 @@ import { projectFolder } from '../helpers/app/serve-process.ts'
 import { fetchJars } from '../helpers/clients/kafka-jars.mjs'
 import { examplesIn, type Example } from '../helpers/project/documentation.ts'
 import { run, start } from '../helpers/releases/programs.ts'
-import { releases } from '../helpers/releases/frozen.ts'
+import { createExampleError, findLostFacts, isRetired, requireUpgradeSteps } from '../helpers/releases/breaks.ts'
+import { findChangedExamples, readDocumentedExamples, readDocumentedFacts } from '../helpers/releases/documented.ts'
 import { readJvmApi } from '../helpers/releases/jvm-api.ts'
 
 const sources = join(projectFolder, 'test', 'jvm')
@@ -127,20 +128,31 @@ describe('the manual', () => {
   })
 })
 
-describe.for(releases().filter(release => 'jvm-api' in release))('what users of $name have written', release => {
-  const { 'jvm-api': signatures = [], 'jvm-examples': guide = [] } = release
-
-  it('finds all public types, signatures and annotation defaults', async () => {
-    const current = await readJvmApi(library)
-    expect(signatures.filter(signature => !current.includes(signature))).toEqual([])
+describe('the latest release', () => {
+  it('keeps its documented types, signatures and annotation defaults', async () => {
+    const api = await readJvmApi(library)
+    requireUpgradeSteps(findLostFacts(readDocumentedFacts('jvm'), api), api.join('\n'))
   })
 
-  it('passes the examples of its guide', async () => {
+  async function runExamples(guide: readonly Example[]): Promise<void> {
     const testCount = guide.flatMap(({ code }) => code.match(/@Test\b/g) ?? []).length
-    const output = await runWithMaven(guide, ['-Dtest=*Test,!ContextsTest*,!OneApplicationTest'])
-    expect(output).toContain(`Tests run: ${testCount}, Failures: 0, Errors: 0, Skipped: 0`)
-    expect(await runProgram(guide)).toContain('key=7 value={"id": 7}')
-  })
+    if (testCount > 0) {
+      const output = await runWithMaven(guide, ['-Dtest=*Test,!ContextsTest*,!OneApplicationTest'])
+      expect(output).toContain(`Tests run: ${testCount}, Failures: 0, Errors: 0, Skipped: 0`)
+    }
+    if (guide.some(({ code }) => code.includes('void main'))) expect(await runProgram(guide)).toContain('key=7 value={"id": 7}')
+  }
+
+  const released = readDocumentedExamples().java
+  const changed = findChangedExamples(released, examples('java'))
+  if (changed.length > 0)
+    it('keeps its examples working', () =>
+      runExamples(released.filter(({ name }) => !isRetired(name))).catch((error: unknown) => {
+        throw createExampleError(
+          changed.map(({ name }) => name),
+          error,
+        )
+      }))
 })
 
 describe('with the oldest JUnit and no Spring', () => {

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { run } from '../helpers/releases/programs.ts'
 
-it('the freeze script loads its code, and rejects a release that is not frozen', async () => {
-  const running = run(process.execPath, [join(import.meta.dirname, 'freeze.mjs'), '--results', 'unknown', '.'])
-  await expect(running).rejects.toThrow('unknown is not among the folders')
+it('the freeze script loads its code, and rejects an unknown commit', async () => {
+  const running = run(process.execPath, [join(import.meta.dirname, 'freeze.mjs'), 'no-such-commit'])
+  await expect(running).rejects.toThrow('git rev-parse')
 })

@@ -1,22 +1,14 @@
-// The packed package, end to end, and the comparisons with releases that need no cluster of their own.
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+// The packed package, end to end.
+import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../helpers/system/free-ports.ts'
 import { projectFolder } from '../helpers/app/serve-process.ts'
-import { generateOpenApi } from '../helpers/app/openapi/document.ts'
+import { createExampleError } from '../helpers/releases/breaks.ts'
 import { commandOf, run, runCommand, start } from '../helpers/releases/programs.ts'
-import { allScripts, checkTypes, suiteScripts, writeTypeChecks } from '../helpers/releases/compile.ts'
-import { releases, type CommandWords, type Frozen, type Release } from '../helpers/releases/frozen.ts'
-import { findHttpBreaks } from '../helpers/releases/http-breaks.ts'
-import { kafkaCommandWords, lostWords, readFlagTables, toolInputs } from '../helpers/releases/interfaces.ts'
-import { narrowings } from '../helpers/releases/narrowed-inputs.ts'
-import { testFiles } from '../helpers/releases/node-versions.ts'
-import { resultDifferences } from '../helpers/releases/result-differences.ts'
-import { runResultPrograms } from '../helpers/releases/result-programs.ts'
-import { storedDataOpens } from '../helpers/releases/stored-data.ts'
+import { checkTypes, releasedScripts, todaysScripts } from './compile.ts'
 import { typedProgram } from './typed-program.ts'
-import { installByLinks, userProject } from '../helpers/releases/user-project.ts'
+import { installByLinks, userProject } from './user-project.ts'
 
 const project = userProject()
 const { brokerbench, place } = project
@@ -35,8 +27,7 @@ beforeAll(async () => {
   await installByLinks(project)
   const modules = ['scripts/today/use.mts', 'scripts/today/use.cts']
   for (const file of modules) project.write(file, typedProgram)
-  const checks = await Promise.all(releases().map(release => writeTypeChecks(project, release)))
-  typeErrors = checkTypes(project, [...allScripts(), ...releases().flatMap(suiteScripts)], [...modules, ...checks.flat()])
+  typeErrors = checkTypes(project, [...todaysScripts(), ...releasedScripts()], modules)
   const args = [commandOf(brokerbench), 'serve', '--ephemeral', '--ready-json', '--brokers', '1']
   const { firstLine, stop } = start(process.execPath, args, place)
   ready = JSON.parse(await firstLine) as typeof ready
@@ -86,11 +77,6 @@ describe('the installed package', () => {
     expect(await firstLineOf('broker', '--config', properties)).toBe(`ready node.id=1 bootstrap=127.0.0.1:${client}`)
   })
 
-  it("passes the manual's test file for node:test", async () => {
-    const file = project.write('orders.node.test.mjs', testFiles('orders.node.test.mjs')[0]?.code ?? '')
-    expect(await run(process.execPath, [file], place)).toMatch(/pass 2/)
-  })
-
   it('exports the same to import, to require and to bundlers', async () => {
     const script = `
       const require = process.getBuiltinModule('node:module').createRequire(import.meta.url)
@@ -106,8 +92,13 @@ describe('the installed package', () => {
   })
 
   it('has types for both kinds of module, with which the examples of the manual compile', () => {
-    const ofReleases = releases().map(({ name }) => `scripts/${name}/`)
-    expect(typeErrors.filter(error => !ofReleases.some(folder => error.startsWith(folder)))).toEqual([])
+    expect(typeErrors.filter(error => !error.startsWith('scripts/released/'))).toEqual([])
+  })
+
+  it('has types with which the examples of the latest release compile', () => {
+    const errors = typeErrors.filter(error => error.startsWith('scripts/released/'))
+    const names = releasedScripts().flatMap(({ name, path }) => (errors.some(it => it.startsWith(`${path}.`)) ? [name] : []))
+    if (errors.length > 0) throw createExampleError(names, errors.join('\n'))
   })
 })
 
@@ -136,60 +127,6 @@ describe('the example project', () => {
     expect(await runInExample('browse', 'invoices')).toMatch(/totalCents\W+900/)
   })
 })
-
-describe('what users of a release have written', () => {
-  let commands: CommandWords
-  let tools: Frozen['tools']
-  beforeAll(async () => {
-    commands = { ...readFlagTables(brokerbench), ...(await kafkaCommandWords(brokerbench)) }
-    tools = await toolInputs(brokerbench, ready['bootstrap'] ?? '')
-  })
-  const narrowed = (before: Frozen['tools'], now: Frozen['tools']) =>
-    Object.entries(before).flatMap(([name, input]) => narrowings(input, now[name], name))
-
-  describe.for(releases())('$name', release => {
-    it('its commands have all their actions and flags', () => {
-      expect(lostWords(release.commands, commands)).toEqual([])
-    })
-
-    it('its MCP tools take all their inputs', () => {
-      // Releases ignored an argument that a tool does not have, and so gave a wrong result, such as a record without its headers.
-      const isUnknownArgument = (narrowing: string) => /^\w+ has a tighter additionalProperties$/.test(narrowing)
-      expect(narrowed(release.tools, tools).filter(it => !isUnknownArgument(it))).toEqual([])
-    })
-
-    const openApi = join(release.folder, 'openapi.yaml')
-    if (existsSync(openApi))
-      it('its HTTP calls take all their inputs, and keep their results and error statuses', () => {
-        expect(findHttpBreaks(readFileSync(openApi, 'utf8'), generateOpenApi())).toEqual([])
-      })
-
-    if (release.examples.length > 0)
-      it('its examples and suites compile, and its exports keep their types', () => {
-        // One example declares a variable without a type, which strict compilers have always refused.
-        const errors = typeErrors.filter(error => error.startsWith(`scripts/${release.name}/`) && !/TS70(05|34)/.test(error))
-        expect(errors).toEqual([])
-      })
-  })
-})
-
-describe('the programs of a release', () => {
-  let results: Record<string, unknown>
-  beforeAll(async () => {
-    results = await runResultPrograms(brokerbench)
-  })
-
-  it.for(releases().filter(it => it.results !== undefined))('give the results that they gave on $name', release => {
-    const differences = Object.entries(resultDifferences[release.name] ?? {})
-    const expected = { ...release.results, ...Object.fromEntries(differences.map(([name, { now }]) => [name, now])) }
-    expect(Object.fromEntries(Object.keys(expected).map(name => [name, results[name]]))).toEqual(expected)
-    for (const [name, { now }] of differences) expect(release.results?.[name] ?? now, `${name} must differ`).not.toEqual(now)
-  })
-})
-
-// `programs.test.ts` has its secured directory, and the data of earlier releases.
-describe('what the newest release has stored', () =>
-  storedDataOpens(project, releases().at(-1) as Release, () => process.execPath))
 
 describe('a package that was installed without its build', () => {
   const unbuilt = userProject()

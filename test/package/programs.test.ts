@@ -3,19 +3,17 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { readScenario } from '../../src-main/chaos/scenarios/read-scenario.ts'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { projectFolder } from '../helpers/app/serve-process.ts'
 import { findNode } from '../setup/requirements.mjs'
 import { examplesIn } from '../helpers/project/documentation.ts'
-import { npm, run, runCommand, serve, start } from '../helpers/releases/programs.ts'
-import { allScripts, suiteScripts, transpile } from '../helpers/releases/compile.ts'
-import { readFiles, releases } from '../helpers/releases/frozen.ts'
-import { describeOnNode, distinct, programsRun, testFiles } from '../helpers/releases/node-versions.ts'
-import { runScenario } from '../helpers/releases/scenario-sample.ts'
-import { securedDataOpens, storedDataOpens } from '../helpers/releases/stored-data.ts'
+import { npm, run, serve, start } from '../helpers/releases/programs.ts'
+import { findChangedExamples, readDocumentedExamples } from '../helpers/releases/documented.ts'
+import { readFiles } from '../helpers/releases/frozen.ts'
+import { releasedScripts, type Script, todaysScripts, transpile } from './compile.ts'
+import { describeOnNode, explainFailure, programsRun } from './node-versions.ts'
 import { typedProgram } from './typed-program.ts'
-import { installWithNpm, userProject } from '../helpers/releases/user-project.ts'
+import { installWithNpm, userProject } from './user-project.ts'
 
 const project = userProject()
 const { place } = project
@@ -41,14 +39,12 @@ function newestNpm(args: readonly string[], cwd: string): Promise<string> {
   return run(newestNode, [tool('npm/bin/npm-cli.js'), ...args], { cwd, env })
 }
 
-const examples = distinct(allScripts())
-const todays = examples.filter(({ path }) => path.startsWith('scripts/today/'))
-const earlier = examples.filter(script => !todays.includes(script))
+const examples = [...todaysScripts(), ...releasedScripts()]
 
 beforeAll(installTools)
 beforeAll(async () => {
   await installWithNpm(project, newestNpm)
-  transpile(project, [...examples, ...releases().flatMap(suiteScripts)])
+  transpile(project, examples)
   project.write('serving.mjs', serving)
 })
 afterAll(project.remove)
@@ -65,20 +61,7 @@ it('TypeScript 5 with "module": "commonjs", which ignores "exports", finds the t
   expect(await run(process.execPath, [tool('typescript/bin/tsc'), ...options, file], place)).toBe('')
 })
 
-describeOnNode(20, "the programs of today's manual", node => programsRun(project, todays, node))
-describeOnNode(24, 'the programs that only earlier manuals have', node => programsRun(project, earlier, node))
-
-describeOnNode(26, 'the suites of releases', node => {
-  const suites = distinct(releases().flatMap(suiteScripts)).filter(({ path }) => path.endsWith('.test'))
-  it.for(suites.map(({ path }) => path))('%s', async path => {
-    expect(await run(node(), [`${path}.mjs`], place)).toMatch(/pass [1-9].*fail 0/s)
-  })
-})
-
-// `package.test.ts` has the data of the newest release.
-describeOnNode(22, 'what earlier releases have stored', node => {
-  for (const release of releases().slice(0, -1)) storedDataOpens(project, release, node)
-})
+describeOnNode(20, 'the programs of the manual', node => programsRun(project, examples, node))
 
 describeOnNode(20, 'a data directory that is in use', node => {
   it('is locked for the newest Node too', async context => {
@@ -87,26 +70,6 @@ describeOnNode(20, 'a data directory that is in use', node => {
     onTestFinished((await serve({ ...project.brokerbench, node: node() }, args)).stop)
     const second = serve({ ...project.brokerbench, node: newestNode }, args).then(({ stop }) => stop())
     await expect(second).rejects.toThrow('is in use by another Brokerbench')
-  })
-})
-
-describe('secured directories', () => {
-  for (const release of releases()) securedDataOpens(project, release)
-})
-
-describe('scenario files', () => {
-  const files = releases().flatMap(({ name, folder, verdict }) =>
-    Object.entries(readFiles(join(folder, 'scenarios'))).map(([file, code]) => ({ name, folder, verdict, file, code })),
-  )
-
-  it.for(distinct(files))('$file of $name is read without a mistake', ({ code }) => {
-    expect(readScenario(code)).toMatchObject({ scenario: expect.anything(), problems: [] })
-  })
-
-  const judged = files.filter(({ file, verdict }) => file === verdict?.file)
-  it.for(distinct(judged))('$file of $name passes --check and runs to the same verdict', async ({ folder, file, verdict }) => {
-    await runCommand(project.brokerbench, ['scenario', join(folder, 'scenarios', file), '--check'])
-    expect(await runScenario(project.brokerbench, folder, file)).toEqual(verdict)
   })
 })
 
@@ -128,16 +91,24 @@ const withHelperScript = `
     if (status !== null) throw new Error('the script has ended by itself')
   }, 100_000)`
 
-/** Writes each version of an example file into a folder of its own. Returns their paths. */
-const writeTestFiles = (folder: string, example: string): string[] =>
-  testFiles(example).map(({ owner, code }) => project.write(`${folder}/${owner}.${example}`, code))
+/** Writes a test file that the manual offers to copy, and the latest release's version if that differs. */
+function writeTestFiles(folder: string, name: string): Script[] {
+  const today = { name, code: readFiles(join(projectFolder, 'test', 'package', 'examples'))[name] ?? '' }
+  const released = findChangedExamples(readDocumentedExamples().testFiles, [today]).filter(file => file.name === name)
+  const files = [
+    { ...today, path: `${folder}/today.${name}` },
+    ...released.map(it => ({ ...it, path: `${folder}/released.${name}` })),
+  ]
+  for (const { path, code } of files) project.write(path, code)
+  return files
+}
 
 describeOnNode(26, 'node:test with options for V8', node => {
-  it('passes the test files of all manuals, and keeps the cluster of a helper script', async () => {
-    writeTestFiles('node', 'orders.node.test.mjs')
+  it("passes the manual's test file, and keeps the cluster of a helper script", async () => {
+    const files = writeTestFiles('node', 'orders.node.test.mjs')
     project.write('node/helper.test.mjs', `import { test } from 'node:test'\n${withHelperScript}`)
-    const output = await run(node(), [...forV8, '--test', 'node/*.test.mjs'], withOptions('--stack-trace-limit=20'))
-    expect(output).toMatch(/pass [1-9].*fail 0/s)
+    const running = run(node(), [...forV8, '--test', 'node/*.test.mjs'], withOptions('--stack-trace-limit=20'))
+    expect(await running.catch(explainFailure(files))).toContain(`pass ${2 * files.length + 1}`)
   })
 })
 
@@ -148,25 +119,25 @@ describeOnNode(24, 'Vitest with options for V8', node => {
     return await run(node(), [...forV8, vitest, 'run', ...options], withOptions('--max-old-space-size=1024'))
   }
 
-  it('passes the test files of all manuals in threads', async () => {
-    writeTestFiles('threads', 'orders.vitest.test.mjs')
-    expect(await runVitest('threads')).toMatch(/Test Files +\d+ passed/)
+  it("passes the manual's test file in threads", async () => {
+    const files = writeTestFiles('threads', 'orders.vitest.test.mjs')
+    expect(await runVitest('threads').catch(explainFailure(files))).toMatch(/Test Files +\d+ passed/)
   })
 
-  it('passes the examples of all manuals in forks, and keeps the cluster of a helper script', async () => {
+  it("passes the manual's examples in forks, and keeps the cluster of a helper script", async () => {
     const forVitest = examples.filter(({ code }) => code.includes("'vitest'"))
-    for (const [index, { code }] of forVitest.entries()) project.write(`forks/manual-${index}.test.ts`, code)
+    for (const { path, code } of forVitest) project.write(`forks/${path}.test.ts`, code)
     project.write('forks/helper.test.mjs', `import { test } from 'vitest'\n${withHelperScript}`)
-    expect(await runVitest('forks')).toMatch(/Test Files +\d+ passed/)
+    expect(await runVitest('forks').catch(explainFailure(forVitest))).toMatch(/Test Files +\d+ passed/)
   })
 })
 
 describeOnNode(22, 'Jest with options for V8', node => {
-  it('passes the test files of all manuals, and keeps the cluster of a helper script', async () => {
+  it("passes the manual's test file, and keeps the cluster of a helper script", async () => {
     const files = writeTestFiles('jest', 'orders.jest.test.cjs')
     project.write('jest/helper.test.cjs', withHelperScript)
     const options = ['--runInBand', '--json', '--testTimeout=100000', '--transform={}', '--roots', 'jest']
-    const output = await run(node(), [...forV8, tool('jest/bin/jest.js'), ...options], place)
+    const output = await run(node(), [...forV8, tool('jest/bin/jest.js'), ...options], place).catch(explainFailure(files))
     expect(JSON.parse(output)).toMatchObject({ success: true, numPassedTests: 2 * files.length + 1 })
   })
 })

@@ -1,12 +1,11 @@
 /** A user's program that compiles only if both entries of the package have their real types. */
-export const typedProgram = `import { type Cluster, type ProduceInput, type RecordToProduce, startCluster } from 'brokerbench'
+export const typedProgram = `import { type Cluster, type ProduceInput, startCluster } from 'brokerbench'
   import { type AcknowledgeType, Consumer, deserializers, Producer, RecordDeserializationError, ShareConsumer } from 'brokerbench/client'
   const consumer = new Consumer({ 'bootstrap.servers': 'a:1', 'value.deserializer': deserializers.integer })
   export const sum = async (): Promise<number> => (await consumer.poll()).reduce((all, { value }) => all + (value ?? 0), 0)
   export const address = async (): Promise<string> => (await startCluster()).bootstrap
-  const addTrace = (record: RecordToProduce): RecordToProduce => ({ ...record, headers: [...(record.headers ?? []), { key: 'trace', value: '1' }] })
   const tagged: ProduceInput = { value: 'a', headers: { tag: ['x', 'y'] } }
-  export const seed = (cluster: Cluster) => cluster.produce('orders', [tagged, addTrace({ value: 'b' }), { value: 'c', headers: { trace: '1' } }])
+  export const seed = (cluster: Cluster) => cluster.produce('orders', [tagged, { value: 'b', headers: [{ key: 'trace', value: '1' }] }, { value: 'c', headers: { trace: '1' } }])
   const worker = new ShareConsumer({ 'bootstrap.servers': 'a:1', 'group.id': 'g', 'value.deserializer': deserializers.integer })
   export const tries = async (): Promise<number[]> => (await worker.poll()).map(it => it.deliveryCount + (it.value ?? 0))
   export const end = (error: unknown, type: AcknowledgeType) => error instanceof RecordDeserializationError && worker.acknowledge(error.record, type)

@@ -1,13 +1,14 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { toPythonVersion } from '../../packaging/python/wheel.mjs'
 import { run } from '../helpers/releases/programs.ts'
-import { releases, type PythonApi } from '../helpers/releases/frozen.ts'
-import { distinct } from '../helpers/releases/node-versions.ts'
+import { createExampleError, isRetired, requireUpgradeSteps } from '../helpers/releases/breaks.ts'
+import { findChangedExamples, readDocumentedExamples, readDocumentedFacts } from '../helpers/releases/documented.ts'
+import { type Example, findPageExamples } from '../helpers/project/documentation.ts'
 import { projectFolder } from '../helpers/project/source-files.ts'
 import { installWheel, type InstalledWheel } from '../helpers/releases/installed-wheel.mjs'
 import { findPythonBreaks, readPythonApi } from '../helpers/releases/python-api.ts'
@@ -69,31 +70,32 @@ it('passes test_mounts.py', async ({ skip }) => {
   await runPytest('test_mounts.py', { SYSTEM_PATH: process.env['PATH'] })
 })
 
-describe('what users of a release have written', () => {
-  const withWheel = releases().filter(release => 'python-api' in release)
-  let api: PythonApi
-  beforeAll(async () => {
-    api = await readPythonApi(installed)
+describe('the latest release', () => {
+  it('keeps its documented names, parameters, defaults, fixtures and pytest options', async () => {
+    const api = await readPythonApi(installed)
+    requireUpgradeSteps(findPythonBreaks(readDocumentedFacts('python'), api), api.join('\n'))
   })
 
-  it.for(withWheel)('finds all names, parameters, defaults, fixtures and pytest options of $name', release => {
-    const { 'python-api': offered = [], 'python-required': required = {} } = release
-    expect(findPythonBreaks({ offered, required }, api)).toEqual([])
-  })
-
-  const guides = withWheel.map(({ name, 'python-examples': examples = [] }) => ({
-    name,
-    examples,
-    code: examples.map(({ code }) => code).join(''),
-  }))
-
-  it.for(distinct(guides))('passes the examples in the guide of $name', async ({ examples }) => {
-    const cwd = mkdtempSync(join(folder, 'examples '))
-    // The first line of each example names its file.
-    for (const { code } of examples) writeFileSync(join(cwd, code.slice('# '.length, code.indexOf('\n'))), code)
-    const testCount = examples.flatMap(({ code }) => code.match(/^def test_/gm) ?? []).length
-    const options = { cwd, env: installed.env }
-    expect(await run(installed.python, ['-m', 'pytest', '-q'], options)).toMatch(new RegExp(`^${testCount} passed`, 'm'))
-    expect((await run(installed.python, ['script.py'], options)).trim()).toBe("b'hello'")
-  })
+  // test_manual.py runs today's examples.
+  const released = readDocumentedExamples().python
+  const changed = findChangedExamples(released, findPageExamples(projectFolder, 'testing-python', 'python'))
+  if (changed.length > 0)
+    it('keeps its examples working', () =>
+      runExamples(released.filter(({ name }) => !isRetired(name))).catch((error: unknown) => {
+        throw createExampleError(
+          changed.map(({ name }) => name),
+          error,
+        )
+      }))
 })
+
+async function runExamples(examples: readonly Example[]): Promise<void> {
+  const options = { cwd: mkdtempSync(join(folder, 'examples ')), env: installed.env }
+  // The first line of each example names its file.
+  for (const { code } of examples) writeFileSync(join(options.cwd, code.slice('# '.length, code.indexOf('\n'))), code)
+  const testCount = examples.flatMap(({ code }) => code.match(/^def test_/gm) ?? []).length
+  if (testCount > 0)
+    expect(await run(installed.python, ['-m', 'pytest', '-q'], options)).toMatch(new RegExp(`^${testCount} passed`, 'm'))
+  if (existsSync(join(options.cwd, 'script.py')))
+    expect((await run(installed.python, ['script.py'], options)).trim()).toBe("b'hello'")
+}

@@ -1,11 +1,10 @@
-import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { listFiles, projectFolder } from '../helpers/project/source-files.ts'
+import { listFiles } from '../helpers/project/source-files.ts'
+import { formatChecksum, readChecksums } from '../helpers/releases/frozen-files.ts'
 
 const frozenPaths = [
   'releases',
+  'documented',
   'app-files',
   'bundles',
   'lag-history',
@@ -14,20 +13,12 @@ const frozenPaths = [
   'log-directories/secured-by-f8258ef0.tar.gz',
 ].map(name => `test/fixtures/${name}`)
 
-/** The bytes are the same on Windows, because `.gitattributes` checks text out with LF. */
-const hashFile = (path: string): string =>
-  createHash('sha256')
-    .update(readFileSync(join(projectFolder, path)))
-    .digest('hex')
-
 // A project-wide rename would otherwise change a released name together with the fixtures that guard it.
 it('no fixture of a release is changed, removed or added without its checksum', () => {
-  const pinned = readFileSync(join(projectFolder, 'test', 'fixtures', 'frozen.sha256'), 'utf8')
-    .trim()
-    .split('\n')
+  const pinned = readChecksums()
   const actual = listFiles(frozenPaths)
     .filter(path => !path.endsWith('/.DS_Store'))
-    .map(path => `${hashFile(path)}  ${path}`)
+    .map(formatChecksum)
   const changedOrRemoved = pinned.filter(line => !actual.includes(line))
   expect(changedOrRemoved, 'Restore these files: they record what users of a release rely on').toEqual([])
   const added = actual.filter(line => !pinned.includes(line))

@@ -6,7 +6,7 @@ const vitestFolders = testFolders.map(({ folder }) => `test/${folder}/`)
 const isVitestFile = (path: string) => /\.test\.tsx?$/.test(path) && vitestFolders.some(folder => path.startsWith(folder))
 const isPlaywrightFile = (path: string) => /^test\/e2e\/(smoke|browser|window|wine)\/.*\.spec\.ts$/.test(path)
 /** The package tests run these as a user's suites. */
-const isExample = (path: string) => path.startsWith('test/fixtures/releases/') || path.startsWith('test/package/examples/')
+const isExample = (path: string) => path.startsWith('test/package/examples/')
 
 it('every test file is in the folder of a suite, so that some tier runs it', () => {
   const files = sourceFiles(['broker-core', 'packaging', 'src-main', 'src-renderer', 'test'], /\.(test|spec)\.[mc]?[jt]sx?$/)

@@ -42,4 +42,5 @@ export function needsSampleShop(page: string): boolean {
 }
 
 /** Such a command runs until it is stopped. */
-export const startsServer = ({ code }: CodeBlock): boolean => /^(?:npx )?brokerbench (?:serve|open|proxy)\b/m.test(code)
+export const startsServer = ({ code }: Pick<CodeBlock, 'code'>): boolean =>
+  /^(?:npx )?brokerbench (?:serve|open|proxy)\b/m.test(code)

@@ -1,4 +1,5 @@
 import { parse } from 'yaml'
+import { type Break, type Fact, findLostFacts } from './breaks.ts'
 import { choicesOf, narrowings, type JsonSchema } from './narrowed-inputs.ts'
 
 interface Body {
@@ -13,23 +14,21 @@ interface Operation {
 }
 
 interface OpenApi {
-  readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>
+  readonly paths: Readonly<Record<string, { readonly post: Operation }>>
   readonly components: { readonly responses: { readonly Error: Body } }
 }
 
 /** Takes the texts of two OpenAPI files. Lists what would break a client that was written against, or generated from, `before`. */
-export function findHttpBreaks(before: string, now: string): string[] {
+export function findHttpBreaks(before: string, now: string): Break[] {
   const old = parseOpenApi(before)
   const current = parseOpenApi(now)
   const operations = listOperations(current)
-  const narrowed = [...listOperations(old)].flatMap(([route, { requestBody }]) =>
+  const narrowed = [...listOperations(old)].flatMap(([call, { requestBody }]) =>
     Object.entries(requestBody.content).flatMap(([type, { schema }]) =>
-      narrowings(schema, operations.get(route)?.requestBody.content[type]?.schema, route),
+      narrowings(schema, operations.get(call)?.requestBody.content[type]?.schema, [call]),
     ),
   )
-  const kept = new Set(describeResponses(current))
-  const lost = describeResponses(old).filter(line => !kept.has(line))
-  return [...narrowed, ...new Set(lost.map(line => `lost: ${line}`))]
+  return [...narrowed, ...findLostFacts(describeResponses(old), describeResponses(current))]
 }
 
 /** Replaces each reference with its target. No schema is recursive. */
@@ -44,36 +43,33 @@ function parseOpenApi(text: string): OpenApi {
   return JSON.parse(JSON.stringify(document, inline)) as OpenApi
 }
 
+/** By the name of the call. Every call is a POST. */
 const listOperations = ({ paths }: OpenApi): Map<string, Operation> =>
-  new Map(
-    Object.entries(paths).flatMap(([path, methods]) =>
-      Object.entries(methods).map(([method, operation]) => [`${method} ${path}`, operation] as const),
-    ),
-  )
+  new Map(Object.entries(paths).map(([path, { post }]) => [path.slice('/'.length), post]))
 
-/** One line for each fact that a client may rely on. New fields and enum values only add lines. */
-function describeResponses(api: OpenApi): string[] {
+/** New fields and enum values only add facts. */
+function describeResponses(api: OpenApi): Fact[] {
   const statuses = api.components.responses.Error.description?.match(/[A-Z_]+ \d{3}/g) ?? []
-  const results = [...listOperations(api)].flatMap(([route, { operationId, responses }]) => [
-    `${route} is named ${operationId}`,
+  const results = [...listOperations(api)].flatMap(([call, { operationId, responses }]) => [
+    `${call}: has the operation id ${operationId}`,
     ...Object.entries(responses).flatMap(([status, { content }]) =>
-      Object.entries(content).flatMap(([type, { schema }]) => describeValue(schema, `${route} ${status} ${type} body`)),
+      Object.values(content).flatMap(({ schema }) => describeValue(schema, call, `in the ${status} response`)),
     ),
   ])
-  return [...statuses, ...results]
+  return [...statuses.map(status => status.replace(' ', ': has the status ')), ...results]
 }
 
-function describeValue(schema: JsonSchema, path: string): string[] {
+function describeValue(schema: JsonSchema, path: string, where: string): Fact[] {
   const choices = choicesOf(schema)
   const types = [...new Set(choices.map(({ type = 'anything' }) => String(type)))].sort()
-  return [`${path} is ${types.join(' or ')}`, ...choices.flatMap(choice => describeContents(choice, path))]
+  return [`${path}: has the type ${types.join(' or ')} ${where}`, ...choices.flatMap(it => describeContents(it, path, where))]
 }
 
-const describeContents = (schema: JsonSchema, path: string): string[] => [
-  ...('const' in schema ? [`${path} may be ${JSON.stringify(schema['const'])}`] : []),
-  ...(schema.required ?? []).map(name => `${path}.${name} is always present`),
-  ...Object.entries(schema.properties ?? {}).flatMap(([name, field]) => describeValue(field, `${path}.${name}`)),
+const describeContents = (schema: JsonSchema, path: string, where: string): Fact[] => [
+  ...('const' in schema ? [`${path} ${String(schema['const'])}`] : []),
+  ...(schema.required ?? []).map(name => `${path} ${name}: always appears ${where}`),
+  ...Object.entries(schema.properties ?? {}).flatMap(([name, field]) => describeValue(field, `${path} ${name}`, where)),
   ...['items', 'additionalProperties'].flatMap(part =>
-    typeof schema[part] === 'object' ? describeValue(schema[part] as JsonSchema, `${path}[]`) : [],
+    typeof schema[part] === 'object' ? describeValue(schema[part] as JsonSchema, path, `in an item ${where}`) : [],
   ),
 ]

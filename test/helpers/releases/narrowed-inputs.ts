@@ -1,3 +1,6 @@
+import { z } from 'zod'
+import type { Break } from './breaks.ts'
+
 export interface JsonSchema {
   readonly type?: string | readonly string[]
   readonly properties?: Readonly<Record<string, JsonSchema>>
@@ -8,18 +11,25 @@ export interface JsonSchema {
   readonly [keyword: string]: unknown
 }
 
+/** Leaves out the descriptions, which may change freely. */
+export function toInputSchema(input: z.ZodType): JsonSchema {
+  const override = ({ jsonSchema }: { jsonSchema: { description?: string } }) => void delete jsonSchema.description
+  const { $schema: _, ...schema } = z.toJSONSchema(input, { io: 'input', unrepresentable: 'any', override })
+  return schema as JsonSchema
+}
+
 /**
  * Says where `now` refuses or ignores an input that `before` took, or has another default. It errs on the side of reporting: any
  * other pattern counts as narrower.
  */
-export function narrowings(before: JsonSchema, now: JsonSchema | undefined, path: string): string[] {
-  if (now === undefined) return [`${path} is gone`]
+export function narrowings(before: JsonSchema, now: JsonSchema | undefined, path: readonly string[]): Break[] {
+  if (now === undefined) return [{ path, change: 'is gone' }]
   const ofChoices = choicesOf(before).flatMap(choice => {
     const tried = choicesOf(now).map(candidate => narrowingsOfOne(choice, candidate, path))
     return tried.toSorted((a, b) => a.length - b.length)[0] ?? []
   })
   const hasNewDefault = 'default' in before && !includes(now['default'], before['default'])
-  return [...(hasNewDefault ? [`${path} has another default`] : []), ...ofChoices]
+  return [...(hasNewDefault ? [{ path, change: 'has another default' }] : []), ...ofChoices]
 }
 
 /** The default of an object may have gained fields. */
@@ -37,18 +47,20 @@ export function choicesOf(schema: JsonSchema): readonly JsonSchema[] {
   return typeof schema.type === 'object' ? schema.type.map(type => ({ ...rest, type })) : [schema]
 }
 
-function narrowingsOfOne(before: JsonSchema, now: JsonSchema, path: string): string[] {
+function narrowingsOfOne(before: JsonSchema, now: JsonSchema, path: readonly string[]): Break[] {
   const isSameType = now.type === undefined || now.type === before.type || (now.type === 'number' && before.type === 'integer')
   if (!isSameType || ('const' in now && now['const'] !== before['const']))
-    return [`${path} no longer takes ${JSON.stringify(before['const'] ?? before.type)}`]
+    return typeof before['const'] === 'string'
+      ? [{ path: [...path, before['const']], change: 'is gone' }]
+      : [{ path, change: `no longer takes ${JSON.stringify(before['const'] ?? before.type)}` }]
   if ('const' in before) return []
   const required = (now.required ?? []).filter(name => !before.required?.includes(name))
   return [
-    ...tighterLimits(before, now).map(keyword => `${path} has a tighter ${keyword}`),
-    ...required.map(name => `${path}.${name} is required now`),
-    ...Object.entries(before.properties ?? {}).flatMap(([name, it]) => narrowings(it, now.properties?.[name], `${path}.${name}`)),
+    ...tighterLimits(before, now).map(keyword => ({ path, change: `has a tighter ${keyword}` })),
+    ...required.map(name => ({ path: [...path, name], change: 'is required now' })),
+    ...Object.entries(before.properties ?? {}).flatMap(([name, it]) => narrowings(it, now.properties?.[name], [...path, name])),
     ...['items', 'propertyNames', 'additionalProperties'].flatMap(part =>
-      typeof now[part] === 'object' ? narrowings((before[part] ?? {}) as JsonSchema, now[part] as JsonSchema, `${path}[]`) : [],
+      typeof now[part] === 'object' ? narrowings((before[part] ?? {}) as JsonSchema, now[part] as JsonSchema, path) : [],
     ),
   ]
 }

@@ -75,12 +75,24 @@ export interface Served {
   stop(): Promise<void>
 }
 
-/** Runs `brokerbench serve` with one broker on free ports. */
-export function serve(installation: Installation, args: readonly string[]): Promise<Served> {
-  const small = ['offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1', 'group.initial.rebalance.delay.ms=0']
-  const options = ['--brokers', '1', '--port', '0', '--ui-port', '0', ...small.flatMap(it => ['--override', it])]
-  return startServer(installation, ['serve', ...options, ...args])
-}
+const quickStart = [
+  'offsets.topic.num.partitions=1',
+  'transaction.state.log.num.partitions=1',
+  'group.initial.rebalance.delay.ms=0',
+]
+/** One broker on free ports. */
+export const smallClusterFlags = [
+  '--brokers',
+  '1',
+  '--port',
+  '0',
+  '--ui-port',
+  '0',
+  ...quickStart.flatMap(it => ['--override', it]),
+]
+
+export const serve = (installation: Installation, args: readonly string[]): Promise<Served> =>
+  startServer(installation, ['serve', ...smallClusterFlags, ...args])
 
 /** Runs a command that prints a `ready` line. */
 export async function startServer(installation: Installation, args: readonly string[]): Promise<Served> {

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { inputSchema } from '../../helpers/releases/interfaces.ts'
-import { narrowings } from '../../helpers/releases/narrowed-inputs.ts'
+import { narrowings, toInputSchema } from '../../helpers/releases/narrowed-inputs.ts'
 
 const text = z.string()
 const kinds = (limit: number) =>
@@ -17,12 +16,12 @@ it.each<[string, z.ZodType, z.ZodType]>([
   ['whole numbers only', z.number(), z.int()],
   ['a new pattern', z.record(text, text), z.record(text, text.regex(/a/))],
 ])('%s is narrower, and the way back is not', (_name, wide, narrow) => {
-  expect(narrowings(inputSchema(wide), inputSchema(narrow), 'input')).toHaveLength(1)
-  expect(narrowings(inputSchema(narrow), inputSchema(wide), 'input')).toEqual([])
+  expect(narrowings(toInputSchema(wide), toInputSchema(narrow), ['input'])).toHaveLength(1)
+  expect(narrowings(toInputSchema(narrow), toInputSchema(wide), ['input'])).toEqual([])
 })
 
 it('another default changes what old programs get', () => {
-  expect(narrowings(inputSchema(text.default('a')), inputSchema(text.default('b')), 'input')).toEqual([
-    'input has another default',
+  expect(narrowings(toInputSchema(text.default('a')), toInputSchema(text.default('b')), ['input'])).toEqual([
+    { path: ['input'], change: 'has another default' },
   ])
 })

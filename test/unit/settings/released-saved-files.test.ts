@@ -14,6 +14,7 @@ it.each([
   [4, '0.5.0'],
   [5, '0.5.0'],
   [6, '0.6.0'],
+  [7, '0.7.0'],
 ])('reads from a saved file of format %i what %s read', (format, version) => {
   const name = `${version}/format-${format}`
   expect(parseSaved(readFixture(`${name}.yaml`))).toMatchObject(JSON.parse(readFixture(`${name}.json`)) as object)

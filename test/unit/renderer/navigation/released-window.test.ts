@@ -11,6 +11,7 @@ it.each([
   ['0.5.0', 'the local cluster', undefined],
   ['0.5.0', 'an opened cluster', { bootstrap: ['kafka.invalid:9092'] }],
   ['0.6.0', 'tabs with several topics', undefined],
+  ['0.7.0', 'a live search and a draft', undefined],
 ])('loses nothing of the window that %s saved for %s', async (version, _, opened) => {
   const file = new WindowFile(locateWorkspace(copyReleasedAppFiles(version), opened), 1)
   await file.load(problem => expect.fail(problem))
