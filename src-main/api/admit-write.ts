@@ -1,4 +1,4 @@
-// Decides whether an operation of the API that writes, such as `topics.delete`, may run. It is rejected on a read-only connection.
+// Decides whether an operation of the API that writes, such as `topics.create`, may run. It is rejected on a read-only connection.
 // Otherwise its handler is wrapped, so that the audit log gets one entry for the whole operation.
 import type { AnyHandler, WriteOperation } from '../base/calls/handlers.ts'
 import type { ApiContext, Workbench } from './workbench.ts'

@@ -1,4 +1,4 @@
-// The entry point of the app's API, which the UI, the CLI, MCP and HTTP all call. Its operations have names such as `topics.list`, and are
+// The entry point of the app's API, which the UI, the CLI, MCP and HTTP all call. Its operations have names such as `topics.watch`, and are
 // declared in `contract/`. To keep the start fast, the handlers for a prefix such as `topics` are imported on their first call, and so
 // are the services that they share (the "workbench"). Every operation that writes passes through `admitWriteOperation`.
 import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'

@@ -92,11 +92,10 @@ function describeTarget(write: WriteOperation): string | undefined {
 
 /** A response about several resources has a result for each. If one of them was rejected, the whole call counts as failed. */
 function findPartialFailure(result: unknown): Problem | undefined {
-  const rows = Array.isArray(result) ? result : readProperty(result, 'rows')
-  if (!Array.isArray(rows)) return undefined
-  const errors = rows.map(row => readProperty(row, 'error')).filter(error => typeof error === 'string')
+  if (!Array.isArray(result)) return undefined
+  const errors = result.map(row => readProperty(row, 'error')).filter(error => typeof error === 'string')
   const [firstError] = errors
-  return firstError === undefined ? undefined : { message: `${errors.length} of ${rows.length} failed`, kafkaError: firstError }
+  return firstError === undefined ? undefined : { message: `${errors.length} of ${result.length} failed`, kafkaError: firstError }
 }
 
 const readProperty = (value: unknown, name: string): unknown => (value as Record<string, unknown> | null | undefined)?.[name]
@@ -109,7 +108,7 @@ const formatPartitions = (list: readonly { readonly topic: string; readonly part
 
 const formatConfigSuffix = (names: readonly string[]): string => (names.length === 0 ? '' : `: ${formatList(names)}`)
 
-const formatAcls = (acls: ParsedOf<'access.changeRules'>['add']): string =>
+const formatAcls = (acls: ChangeOf<'access.changeRules'>['add']): string =>
   formatList(
     acls.map(
       it =>
@@ -123,10 +122,7 @@ const targetDescribers: TargetDescribers = {
   'topics.delete': input => `topics ${formatList(input.topics)}`,
   'topics.recreate': input => `topics ${formatList(input.topics.map(it => it.topic))}`,
   'topics.addPartitions': input => `topic ${input.topic}: ${input.total} partitions`,
-  'topics.empty': input => {
-    const topics = 'topics' in input ? input.topics : [input.topic]
-    return `all records of ${topics.length === 1 ? 'topic' : 'topics'} ${formatList(topics)}`
-  },
+  'topics.empty': ({ topics }) => `all records of ${topics.length === 1 ? 'topic' : 'topics'} ${formatList(topics)}`,
   'topics.changeThrottle': input => `replication throttle of topic ${input.topic}`,
   'topics.alterConfig': input => `topic ${input.topic}${formatConfigSuffix([...Object.keys(input.set), ...input.reset])}`,
   'topics.electLeaders': input => (input.topics === null ? 'all topics' : `topics ${formatList(input.topics)}`),

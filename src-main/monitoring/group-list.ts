@@ -1,41 +1,18 @@
-// Serves the list of consumer groups, with one row per group. `listGroupSummaries` returns all rows once. `watchGroups` streams them to a
-// subscriber, and after the first time sends only the rows that have changed.
+// Serves the list of consumer groups, with one row per group. After the first time, a subscriber gets only the rows that have changed.
 // The data comes from the *sampler*, which polls the cluster's groups and holds its latest sample in `sampler.now`, and from the
 // *diagnosis*, which looks for problems ("findings") and holds its latest result in `findings.latest`.
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
 import { readChanges } from '../base/scheduling/watch.ts'
 import { plural } from '../shared/text/numbers.ts'
-import type { GroupChange, GroupList, GroupListPart, DiagnosedGroupSummary } from '../contract/views/groups.ts'
+import type { GroupChange, GroupListPart } from '../contract/views/groups.ts'
 import type { ClusterSample } from '../sampling/cluster-sample.ts'
 import { SubscriberRows } from './group-list-changes.ts'
-import { type GroupListSources, toListedGroup } from './group-list-row.ts'
+import type { GroupListSources } from './group-list-row.ts'
 
 /** Rows are built and sent in parts of this size, which is small enough for the UI to process quickly. */
 const groupsPerPart = 500
 /** A banner names at most this many of the groups that could not be read. */
 const namedErrorsMax = 5
-/** How long `listGroupSummaries` waits for the sampler to read every group once. */
-const firstSamplesWaitMs = 5_000
-
-/** Lists all groups at once. In a large cluster, those that have not been read after a few seconds have an unknown lag. */
-export async function listGroupSummaries(sources: GroupListSources): Promise<GroupList> {
-  const { client, sampler } = sources.monitor
-  await sampler.untilRead(firstSamplesWaitMs)
-  const sample = sampler.now.value
-  // Pausing now and then keeps a long list from blocking the event loop.
-  const pauseIfDue = createTimeSlicer(client.env)
-  const groups: DiagnosedGroupSummary[] = []
-  for (const group of sample.groups) {
-    groups.push(toListedGroup(sources, group, sources.findings.isChecked(group)))
-    if (groups.length % groupsPerPart === 0) await pauseIfDue()
-  }
-  const unreadCount = groups.filter(it => it.asOfMs === null).length
-  const missing = [
-    ...describeMissingData(sample),
-    ...(unreadCount === 0 ? [] : [`${plural(unreadCount, 'group')} (not read yet)`]),
-  ]
-  return { asOfMs: sample.asOfMs, groups, lag: sample.lag, missing, ...flagHiddenGroups(sample) }
-}
 
 /** Yields all groups as soon as they are listed, and then the changes after each poll and each diagnosis. Starts no diagnosis. */
 export async function* watchGroups(sources: GroupListSources, signal: AbortSignal): AsyncGenerator<GroupListPart, void> {
@@ -47,7 +24,7 @@ export async function* watchGroups(sources: GroupListSources, signal: AbortSigna
     const { asOfMs, lag, groups } = sample
     const isBeforeFirstPoll = asOfMs === 0 && sample.failure === null && groups.length === 0
     if (isBeforeFirstPoll) continue
-    const commonFields = { asOfMs, lag, missing: describeMissingData(sample, namedErrorsMax), ...flagHiddenGroups(sample) }
+    const commonFields = { asOfMs, lag, missing: describeMissingData(sample), ...flagHiddenGroups(sample) }
     const pauseIfDue = createTimeSlicer(client.env)
     const removed = subscriberRows.replaceGroups(groups)
     // The changes of one poll are sent in parts. Only the last part has `isWhole` set, and lists the removed groups.
@@ -63,16 +40,16 @@ export async function* watchGroups(sources: GroupListSources, signal: AbortSigna
   }
 }
 
-const flagHiddenGroups = ({ hidesStoppedGroups }: ClusterSample): Pick<GroupList, 'hidesStoppedGroups'> =>
+const flagHiddenGroups = ({ hidesStoppedGroups }: ClusterSample): Pick<GroupListPart, 'hidesStoppedGroups'> =>
   hidesStoppedGroups === true ? { hidesStoppedGroups } : {}
 
 /** Describes what the sample lacks: the failure of the poll, and the groups that could not be read. */
-function describeMissingData({ failure, groupsFailure, groups }: ClusterSample, namedMax = Number.POSITIVE_INFINITY): string[] {
+function describeMissingData({ failure, groupsFailure, groups }: ClusterSample): string[] {
   const message = (failure ?? groupsFailure)?.message
   const failedGroups = groups.filter(it => it.error !== null)
   return [
     ...(message === undefined ? [] : [message]),
-    ...failedGroups.slice(0, namedMax).map(it => `${it.group} (${it.error})`),
-    ...(failedGroups.length > namedMax ? [plural(failedGroups.length - namedMax, 'more group')] : []),
+    ...failedGroups.slice(0, namedErrorsMax).map(it => `${it.group} (${it.error})`),
+    ...(failedGroups.length > namedErrorsMax ? [plural(failedGroups.length - namedErrorsMax, 'more group')] : []),
   ]
 }

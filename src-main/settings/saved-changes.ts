@@ -6,7 +6,7 @@ import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLMap, 
 import { badInput, refused } from '../base/failures.ts'
 import { messageOf } from '../base/process/process-end.ts'
 import { YamlFields } from '../base/yaml/yaml-fields.ts'
-import type { SavedRecord, SavedSearch, AnySavedView, SavedView } from '../contract/calls/saved.ts'
+import type { SavedRecord, SavedSearch, AnySavedView } from '../contract/calls/saved.ts'
 import { isOnlyQuery, searchToView } from '../shared/fields/saved-view.ts'
 import { clusterSections, entriesMax, type Lists, newestFormat, parseAsText, readLists, readRoot } from './saved-format.ts'
 import { formatSavedRecord, type YamlEntry } from './saved-record-format.ts'
@@ -19,33 +19,15 @@ interface Change<List extends keyof Lists, Entry> {
   readonly after: Entry | null
 }
 
-interface ViewChange extends Change<'views', AnySavedView> {
-  /** For a caller that does not know `ListSettings`: the changed view keeps those that it has in the file. */
-  readonly keepsListSettings?: true
-}
-
+type ViewChange = Change<'views', AnySavedView>
 export type SavedChange = Change<'records', SavedRecord> | Change<'searches', SavedSearch> | ViewChange
 
 /** Returns the text with one entry added, changed or deleted. The other entries and the comments stay. */
 export function changeSaved(text: string, change: SavedChange): string {
-  if (change.list === 'views') return changeView(text, change.keepsListSettings ? addListSettings(text, change) : change)
+  if (change.list === 'views') return changeView(text, change)
   const { list, before, after } = change
   if (list === 'records') return changeEntry(text, list, before && formatSavedRecord(before), after && formatSavedRecord(after))
   return changeEntry(text, list, before && formatView(searchToView(before)), after && formatView(searchToView(after)))
-}
-
-function addListSettings(text: string, change: ViewChange): ViewChange {
-  const { before, after } = change
-  const stored = readLists(parseAsText(text)).views.find(({ name }) => name === before?.name)
-  if (before === null || stored === undefined) return change
-  const { live, shownColumns, hiddenColumns } = stored
-  // New columns replace the automatic ones, and a new range replaces the start at new records.
-  const addTo = (view: SavedView): AnySavedView => ({
-    ...view,
-    ...(view.columns === null && { shownColumns, hiddenColumns }),
-    live: live === 'only-new' && (view.from ?? view.until ?? view.offset) !== null ? true : live,
-  })
-  return { ...change, before: addTo(before), after: after && addTo(after) }
 }
 
 /** A view that consists only of a query is stored in the list `searches`. */

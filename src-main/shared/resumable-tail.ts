@@ -1,7 +1,7 @@
 // A tail (a live view) runs in a worker process, which may crash or be killed. A new worker then resumes it. This file merges the items of
 // such successive workers into one uninterrupted stream.
 import { fullCoverage, type Gap, isFailedRead } from '../contract/coverage.ts'
-import type { SetTailItem, TopicPosition } from '../contract/views/search.ts'
+import type { SetTailItem, TailRows, TopicPosition } from '../contract/views/search.ts'
 import { toCoverage } from './gaps.ts'
 import { type ExplainedPart, mergeExplanations, noExplanation } from './query/explanation.ts'
 
@@ -36,8 +36,6 @@ export function createResumableSetTail(starts: readonly TopicPosition[] | null =
   }
 }
 
-type RowsItem = Extract<SetTailItem, { kind: 'rows' }>
-
 function createTailTotals() {
   let allWorkers: TailTotals = { seenCount: 0, gaps: fullCoverage.gaps, explained: { scanned: 0, explanation: noExplanation } }
   let earlierWorkers = allWorkers
@@ -46,7 +44,7 @@ function createTailTotals() {
     startWorker(): void {
       earlierWorkers = { ...allWorkers, gaps: allWorkers.gaps.filter(outlastsWorker) }
     },
-    add<Item extends RowsItem>(item: Item): Item {
+    add<Item extends TailRows>(item: Item): Item {
       const merged = mergeWithEarlier(earlierWorkers, item)
       allWorkers = merged.totals
       return merged.item
@@ -55,7 +53,7 @@ function createTailTotals() {
 }
 
 /** Adds what earlier workers have reported to an item of the current one. Also returns the new totals of all workers. */
-function mergeWithEarlier<Item extends RowsItem>(
+function mergeWithEarlier<Item extends TailRows>(
   earlier: TailTotals,
   item: Item,
 ): { readonly item: Item; readonly totals: TailTotals } {

@@ -25,7 +25,6 @@ const relatedWrites: { readonly [Name in CallName | Area]?: readonly string[] } 
   'records.explain': removals,
   'records.histogram': removals,
   'records.location': removals,
-  'records.partitionOfKey': definitions,
   'records.previewGenerated': ['registry.'],
   'records.sample': ['registry.'],
   'records.topicSchemas': definitions,

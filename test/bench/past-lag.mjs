@@ -29,6 +29,7 @@ export async function prepare(run) {
 
 async function startApp(run, { bootstrap, samples }, route) {
   const { connectWorkbench } = await importHelper(run, 'app/workbench-call.ts')
+  const { readGroupList } = await importHelper(run, 'app/watched-lists.ts')
   const app = await startProgram('open', [bootstrap, '--data', mkdtempSync(join(run.scratch, 'app-')), '--ui-port', '0'])
   run.defer(app.stop)
   const calls = await connectWorkbench(app.workbench)
@@ -36,7 +37,7 @@ async function startApp(run, { bootstrap, samples }, route) {
   const { id } = await calls.call('connections.add', { name: 'late', bootstrap: bootstrap.split(','), route })
   const range = { fromMs: samples[0].atMs, toMs: samples.at(-1).atMs }
   return {
-    listGroups: () => calls.call('groups.list', { connection: id }),
+    listGroups: () => readGroupList({ ...calls, connection: id }),
     rebuild: (group, bytesMax) => calls.last('groups.watchPastLag', { connection: id, group, ...range, bytesMax }),
   }
 }

@@ -81,14 +81,14 @@ async function visit({ page }, { topic, group, lag }, when) {
   return Math.max(topicSeconds, groupSeconds)
 }
 
-/** Calls `groups.list` only now and then, because the whole list is work for the app too. */
+/** Reads the list of groups only now and then, because the whole list is work for the app too. */
 async function waitForLags(run, { app, company, startedAtMs }) {
   const calls = []
   while (Date.now() - startedAtMs < lagTimeoutMs) {
     await wait(run.scale(10_000, 1_000))
     const fromMs = Date.now()
-    const { groups } = await app.call('groups.list', { connection }).catch(error => {
-      say(`groups.list failed: ${error.message}`)
+    const { groups } = await app.listGroups().catch(error => {
+      say(`the list of groups failed: ${error.message}`)
       return { groups: [] }
     })
     calls.push({ fromMs, toMs: Date.now() })
@@ -162,7 +162,7 @@ function formatApis(from, to) {
 async function findLongestBlock({ app, page, startedAtMs }, listCalls) {
   const describe = ({ atMs, durationMs }) => {
     const isDuringList = listCalls.some(({ fromMs, toMs }) => atMs < toMs && atMs + durationMs > fromMs)
-    const note = isDuringList ? " (during the benchmark's groups.list)" : ''
+    const note = isDuringList ? " (during the benchmark's list of groups)" : ''
     return `${format(durationMs)} ms at ${format((atMs - startedAtMs) / 1_000)} s${note}`
   }
   const sides = { 'main process': app.readBlocks(), page: await page.evaluate(() => globalThis.benchBlocks) }

@@ -17,7 +17,7 @@ import { renderComponent } from './harness/render.tsx'
 const orders = { connection: 'staging', topic: 'orders' }
 const copy = { connection: 'local', topic: 'source', to: orders }
 const record = { name: 'records.detail', input: { ...orders, partition: 0, offset: 0 } } as const
-const write = () => client.call('topics.addPartitions', { ...orders, total: 2 })
+const write = () => client.call('topics.create', { ...orders, partitions: 2 })
 
 interface Caller {
   readonly name?: CallName
@@ -67,7 +67,7 @@ async function setUp(callers: readonly Caller[], responses: Responses = {}) {
     ))
   }
   let version = 0
-  const defaults = { 'topics.detail': () => (version += 1) as never, 'topics.addPartitions': null, 'records.detail': {} as never }
+  const defaults = { 'topics.detail': () => (version += 1) as never, 'topics.create': {} as never, 'records.detail': {} as never }
   const { bridge } = await renderComponent(
     <Probes />,
     { ...defaults, ...responses },
@@ -117,7 +117,7 @@ it('components share one poll, even if they appeared at different times', async 
 
 it('a failed write refreshes its connection, but neither another one nor records', async () => {
   const { advance, readData, countCalls } = await setUp([{}, { input: { ...orders, connection: 'local' } }, record], {
-    'topics.addPartitions': failWith({ code: 'BROKER', message: 'timed out' }),
+    'topics.create': failWith({ code: 'BROKER', message: 'timed out' }),
   })
   await expect(write()).rejects.toThrow('timed out')
   await advance(5_000)
@@ -137,7 +137,7 @@ it('dry runs refresh nothing, and a cancelled copy refreshes its target', async 
     'transfer.previewCopy': {} as never,
     'transfer.copy': [{} as never],
   })
-  await client.call('topics.addPartitions', { ...orders, total: 2, validateOnly: true })
+  await client.call('topics.create', { ...orders, partitions: 2, validateOnly: true })
   await advance(5_000)
   expect(countCalls()).toBe(1)
   for await (const _progress of client.stream('transfer.copy', copy)) break

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { changeSchema } from '../../src-main/contract/calls/changes.ts'
 import type { Operation } from '../../src-main/contract/calls/common.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 
@@ -19,11 +18,10 @@ const unplanned: Readonly<Record<string, string>> = {
   'acts on the sample shop’s own topics and groups': 'sampleShop.read sampleShop.start sampleShop.stop',
 }
 
-it('every operation that writes has either a plan or a stated reason', () => {
-  const planned = new Set<string>(changeSchema.options.map(option => option.shape.kind.value))
+it('every operation that writes without a plan has a stated reason', () => {
   const excused = Object.values(unplanned).flatMap(names => names.split(' '))
   const withoutPlan = Object.entries<Operation>(contract)
-    .filter(([name, { writes }]) => writes !== false && !planned.has(name))
+    .filter(([, { writes }]) => writes !== false)
     .map(([name]) => excused.find(pattern => pattern === name.replace(/\..*/, '.*')) ?? name)
   expect([...new Set(withoutPlan)].sort()).toEqual(excused.sort())
 })

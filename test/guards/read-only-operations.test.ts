@@ -11,6 +11,7 @@ import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
 import { type RecordedCluster, startRecordedCluster } from '../helpers/clusters/recorded-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 let cluster: RecordedCluster
 let bench: WorkbenchInProcess
@@ -45,9 +46,8 @@ function buildInput(schema: Schema, known: Readonly<Record<string, unknown>>, fi
   return schema.type === 'boolean' ? false : Math.max(0, schema.minimum ?? 0)
 }
 
-/** Inputs that the smallest one would not get as far as a write with. */
+/** Changes that the smallest one would not get as far as a write with. */
 const inputs: Readonly<Record<string, object>> = {
-  'connect.alterOffsets': { offsets: [{ partition: '{}', offset: '{}' }] },
   'registry.setLevel': { level: 'FULL' },
   'topics.alterConfig': { set: { 'retention.ms': '1000' } },
 }
@@ -75,25 +75,28 @@ it('no operation sends a write on a read-only connection, even if it is not decl
   onTestFinished(() => operations.forEach(({ operation, writes }) => void Object.assign(operation, { writes })))
   cluster.takeWrites()
 
+  const rejected: string[] = []
+  const noteRejection = (name: string) => (error: unknown) => toFailure(error).code === 'READ_ONLY' && rejected.push(name)
   const plans = changeSchema.options.map(async option => {
+    const kind = option.shape.kind.value
     const schema = z.toJSONSchema(option, { io: 'input', unrepresentable: 'any' })
-    const change = { ...(buildInput(schema, known) as object), ...inputs[option.shape.kind.value] } as never
+    const change = { ...(buildInput(schema, known) as object), ...inputs[kind] } as never
     // Not every resource exists, but no planner may fail because it tried to write.
     await bench
       .call('changes.plan', { connection, change })
-      .catch((error: unknown) => expect(toFailure(error).code, option.shape.kind.value).not.toBe('READ_ONLY'))
+      .catch((error: unknown) => expect(toFailure(error).code, kind).not.toBe('READ_ONLY'))
+    await applyChange(bench, change).catch(noteRejection(kind))
   })
 
   const stop = new AbortController()
   setMaxListeners(0, stop.signal)
-  const rejected: string[] = []
   const runs = operations.map(({ name, operation, schema, writes }) => {
-    const input = { ...(buildInput(schema, known) as object), ...inputs[name] } as never
+    const input = buildInput(schema, known) as never
     const run = async () => {
       if (operation.kind === 'call') await bench.call(name as never, input)
       else for await (const _item of bench.stream(name as never, input, stop.signal)) continue
     }
-    const done = run().catch((error: unknown) => toFailure(error).code === 'READ_ONLY' && rejected.push(name))
+    const done = run().catch(noteRejection(name))
     return { name, writes, done, followsCluster: operation.kind === 'stream' && writes === false }
   })
   await Promise.all([...plans, ...runs.filter(it => !it.followsCluster).map(it => it.done)])
@@ -108,7 +111,13 @@ it('no operation sends a write on a read-only connection, even if it is not decl
   expect(runs.filter(it => it.writes === false && rejected.includes(it.name))).toEqual([])
   // The Kafka clients of the main process and of a worker, and the HTTP clients, were all reached.
   expect(rejected).toEqual(
-    expect.arrayContaining(['topics.delete', 'records.produce', 'registry.register', ...Object.keys(inputs)]),
+    expect.arrayContaining([
+      'topics.delete',
+      'records.produce',
+      'registry.register',
+      'connect.restartTask',
+      ...Object.keys(inputs),
+    ]),
   )
 })
 

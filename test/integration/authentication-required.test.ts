@@ -16,6 +16,7 @@ import { canListPorts, listeningPorts } from '../helpers/system/listening-ports.
 import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
 import { connectWorkbench, type WorkbenchCalls } from '../helpers/app/workbench-call.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 const home = newDataFolder()
 const dataFolder = join(home, 'Jürgen Müller')
@@ -142,7 +143,7 @@ describe('the ports of a secured cluster', () => {
 
   it('admit only the users of the cluster to the registry', async () => {
     await bench.call('local.closePlain', { isClosed: true })
-    await bench.call('access.setPassword', { connection: 'local', user: 'reporting', password: 'ä:1' })
+    await applyChange(bench, { kind: 'access.setPassword', user: 'reporting', password: 'ä:1' })
     await expect.poll(() => registryStatus('reporting', 'ä:1'), patience).toBe(200)
     const refused = ['reporting', 'nobody', 'brokerbench'].map(name => registryStatus(name, 'wrong'))
     expect(await Promise.all(refused)).toEqual([401, 401, 401])

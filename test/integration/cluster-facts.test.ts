@@ -8,6 +8,7 @@ import { slowPolling, readClusterVerdict, readTopicVerdict } from '../helpers/ap
 import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 const overrides = { 'offsets.topic.num.partitions': '1' }
 
@@ -57,7 +58,7 @@ describe.concurrent('the collected state of a real cluster', () => {
     const { write } = clientOf(context, host.bootstrap)
     await Promise.all(Array.from({ length: 6 }, () => write('moving', { bytes: 900_000 })))
     const moves = [{ topic: 'moving', partition: 0, replicas: [1, 2] }]
-    await bench.call('topics.reassign', { connection: bench.connection, moves, throttleBytesPerSecond: 1_024 })
+    await applyChange(bench, { kind: 'topics.reassign', moves, throttleBytesPerSecond: 1_024 })
     const { call, connection } = bench
     await context.expect
       .poll(async () => (await call('cluster.overview', { connection })).health.underReplicated, slowPolling)

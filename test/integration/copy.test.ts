@@ -15,6 +15,7 @@ import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 interface Side {
   readonly bench: LocalWorkbench
@@ -252,7 +253,7 @@ describe('an interrupted copy', () => {
   it('counts what the source has deleted meanwhile', async () => {
     await fill('expiring', 1, numbered(3_000))
     const { rest } = await copy('expiring', { ratePerSecond: 100 }, stop('expiring'))
-    await source.bench.call('topics.empty', { connection: 'local', topic: 'expiring' })
+    await applyChange(source.bench, { kind: 'topics.empty', topics: ['expiring'] })
     const { done, records = 0, expired } = await copy('expiring', { continueFrom: rest })
     expect({ done, expired }).toEqual({ done: true, expired: 3_000 - records })
   })
@@ -280,7 +281,7 @@ describe('an interrupted copy', () => {
   it('is rejected if the target was recreated', async () => {
     await fill('anew', 1, numbered(3_000))
     const { rest } = await copy('anew', { ratePerSecond: 100 }, stop('anew'))
-    await target.bench.call('topics.delete', { connection: 'local', topics: ['anew'] })
+    await applyChange(target.bench, { kind: 'topics.delete', topics: ['anew'] })
     await create(target, 'anew', 1)
     expect((await copy('anew', { continueFrom: rest })).failure).toContain('was deleted or recreated')
   })

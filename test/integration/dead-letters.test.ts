@@ -19,6 +19,7 @@ import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts
 import { shareWorker } from '../helpers/clients/share-worker.ts'
 import { createTopicClient } from '../helpers/clients/topic-client.ts'
 import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 let cluster: Awaited<ReturnType<typeof startCluster>>
 let bootstrap: string
@@ -258,7 +259,7 @@ for (const copies of [false, true])
     const [, again] = (await topics.read(topic)).map(shown)
     expect(again).toEqual([1, 'C-7', 'order 4711', ['trace=abc', 'nothing=null', expect.stringContaining('brokerbench.')]])
 
-    await page.workbench.call('topics.empty', { ...page.at, topic })
+    await applyChange(page.workbench, { kind: 'topics.empty', topics: [topic] })
     expect(await detail()).toMatchObject({ original: 'gone', sends: copies ? 'letter' : null })
     expect(await page.plan({ letters, again: ['sent'] })).toMatchObject(
       copies ? { targets: [{ letters: 1 }], withoutHeaders: 1 } : { targets: [], leftOut: { 'original-gone': 1 } },

@@ -3,6 +3,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 import { openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 const connection = 'local'
 const toTraceparent = (id: number, span: string) => `00-${String(id + 1).padStart(32, 'a')}-${span.repeat(16)}-01`
@@ -63,6 +64,6 @@ it('follows a record to the topic that its group produces to, and claims a loss 
   const remote = await other.call('trace.downstream', { ...record, connection: other.connection, offset: 2 })
   expect(remote.summary).toContain('it is not known')
 
-  await bench.call('topics.empty', { connection, topic: 'payments' })
+  await applyChange(bench, { kind: 'topics.empty', topics: ['payments'] })
   expect((await follow(0)).hops).toMatchObject([{ outcome: 'unknown', text: expect.stringContaining('retention') }])
 })

@@ -37,7 +37,10 @@ async function startUnder(rules: FileRules) {
     return readFileSync(exportPath, 'utf8')
   }
   const topics = async () =>
-    (await bench.call('topics.list', { connection })).topics.map(({ name }) => name).filter(name => !name.startsWith('_'))
+    (await bench.callAsMcp('topics.metadata', { connection }))
+      .map(({ name }) => name)
+      .filter(name => !name.startsWith('_'))
+      .sort()
   await importTopics('orders')
   return { ...bench, folder, importTopics, exportPath, exportOrders, topics }
 }

@@ -11,6 +11,7 @@ import { runCli } from '../helpers/app/run-cli.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
 import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 let broker: ProxiedBroker
 let app: ServeProcess
@@ -72,14 +73,13 @@ beforeAll(async () => {
     const added = await workbench.call('connections.add', { ...profile, bootstrap: [broker.bootstrap], readOnly: true })
     connectionIds.set(profile.name, (added as { id: string }).id)
   }
-  const subject = { connection: 'local', subject: 'orders-value' }
   const headers = { 'content-type': 'application/json' }
   await fetch(`${registryUrl}/subjects/orders-value/versions`, {
     method: 'POST',
     headers,
     body: JSON.stringify({ schema: '"string"' }),
   })
-  await workbench.call('registry.setLevel', { ...subject, level: 'FULL' })
+  await applyChange(workbench, { kind: 'registry.setLevel', subject: 'orders-value', level: 'FULL' })
   workbench.close()
   loginFile = join(app.dataFolder, 'login.properties')
   const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="app" password="secret";'

@@ -31,6 +31,7 @@ import { exportRecords } from '../../src-main/transfer/export/export.ts'
 import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { fillTopic, recordCount } from '../helpers/app/workbench-walk.ts'
+import { readTopics } from '../helpers/app/watched-lists.ts'
 
 const firstMs = 1_700_000_000_000
 const topic = 'walk-directory'
@@ -62,8 +63,8 @@ describe('a log directory', () => {
 
   it('shows topics, pages, seeks and single records as a cluster does', async () => {
     const { call, connection } = workbench
-    const list = await call('topics.list', { connection })
-    expect(list.topics.map(it => it.name)).toEqual([topic])
+    const topics = await readTopics(workbench)
+    expect(topics.filter(it => !it.internal).map(it => it.name)).toEqual([topic])
     const reading = { connection, topic, partitions: null, isolation: 'read-committed' } as const
     const newest = await call('records.open', { ...reading, start: { kind: 'newest' } })
     expect(newest.recordsAtMost).toBe(recordCount)

@@ -3,11 +3,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { RecordRow } from '../../src-main/contract/views/records.ts'
-import type { ScanItem, TailItem } from '../../src-main/contract/views/search.ts'
+import type { ScanItem, SetTailItem } from '../../src-main/contract/views/search.ts'
 import type { TransferProgress } from '../../src-main/contract/views/transfer.ts'
 import { buildCrashingWorkers, type CrashingWorkers } from '../helpers/app/crashing-worker.ts'
 import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { tailRequest } from '../helpers/app/tail-request.ts'
 
 /** The first byte selects the crashing decoder, the second says how it crashes, the third makes the values differ. */
 const hangs = 'c10100'
@@ -97,8 +98,10 @@ describe('a value that crashes its decoder', () => {
     await newTopic('live', [])
     const abort = new AbortController()
     const rows: RecordRow[] = []
-    const take = async (item: TailItem) => {
-      if (item.kind === 'ready')
+    let readyCount = 0
+    const take = async (item: SetTailItem) => {
+      // Each new worker reports that it is ready.
+      if (item.kind === 'ready' && readyCount++ === 0)
         for (const hex of [aborts(1), aborts(2)]) await put('live', 'hex', hex).then(() => put('live', 'text', `behind ${hex}`))
       if (item.kind === 'rows') rows.push(...item.rows)
       if (rows.length >= 4) abort.abort()
@@ -106,7 +109,8 @@ describe('a value that crashes its decoder', () => {
     }
     let seenTotal = 0
     const tail = async () => {
-      for await (const item of stream('records.tail', { connection, topic: 'live' }, abort.signal)) seenTotal = await take(item)
+      for await (const item of stream('topicSet.tail', tailRequest({ connection, topic: 'live' }), abort.signal))
+        seenTotal = await take(item)
     }
     await tail().catch(() => undefined)
     expect(shown(rows)).toEqual([aborts(1), aborts(2)].flatMap(hex => [asBytes(hex), asText(`behind ${hex}`)]))

@@ -7,6 +7,7 @@ import { eventually } from '../helpers/waiting/eventually.ts'
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 let folder: string
 let port: number
@@ -47,7 +48,7 @@ const inSync = (topic: string) =>
   }, `${topic} is in sync`)
 async function moveTo(topic: string, layouts: readonly (readonly number[])[]): Promise<void> {
   const moves = layouts.map((replicas, partition) => ({ topic, partition, replicas: [...replicas] }))
-  await bench.call('topics.reassign', { connection, moves })
+  await applyChange(bench, { kind: 'topics.reassign', moves })
   await eventually(async () => String(await replicasOf(topic)) === String(layouts) || undefined, `${topic} has moved`)
   await bench.caughtUp()
 }
@@ -106,7 +107,7 @@ describe('brokers join and leave the local cluster', () => {
     await expect(retire(1)).rejects.toThrow(/controller of the cluster/)
     await expect(retire(4)).rejects.toThrow(/wide-0 has 4 replicas.*only 3 brokers remain/)
     expect(await replicasOf('wide')).toHaveLength(1)
-    await bench.call('topics.delete', { connection, topics: ['wide'] })
+    await applyChange(bench, { kind: 'topics.delete', topics: ['wide'] })
 
     await createTopic('slow', 1, 1)
     await moveTo('slow', [[4]])
@@ -160,7 +161,7 @@ describe('brokers join and leave the local cluster', () => {
     await moveTo('t', [[1]])
     for (let count = 0; count < 3; count += 1) await produce('t', 0, 500_000)
     const moves = [{ topic: 't', partition: 0, replicas: [2] }]
-    await bench.call('topics.reassign', { connection, moves, throttleBytesPerSecond: 500_000 })
+    await applyChange(bench, { kind: 'topics.reassign', moves, throttleBytesPerSecond: 500_000 })
     await bench.caughtUp()
     expect(await throttlesOf('t')).toEqual(['0:2', '0:1'])
     // 1.5 MB at 0.5 MB per second.

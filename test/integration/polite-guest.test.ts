@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { type ProxiedBroker, startProxiedBroker } from '../helpers/clusters/proxied-broker.ts'
 import { shortQuotaWindow } from '../helpers/checks/reading-under-quota.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 const partitions = 12
 const recordsPerPartition = 5_000
@@ -130,11 +131,10 @@ it('a quota is reported while a page is waiting for it', async () => {
   expect((await waits.next()).value).toBeNull()
   await call('connections.update', { connection, readOnly: false })
   const setRate = (rate: number | null) =>
-    call('access.setQuota', {
-      connection,
-      entity: [{ type: 'client-id', name: 'brokerbench' }],
-      limits: { consumer_byte_rate: rate },
-    })
+    applyChange(
+      { call, connection },
+      { kind: 'access.setQuota', entity: [{ type: 'client-id', name: 'brokerbench' }], limits: { consumer_byte_rate: rate } },
+    )
   await setRate(100_000)
   onTestFinished(async () => void (await setRate(null)))
   const page = openNewest(workbench, 'large').catch(() => undefined)

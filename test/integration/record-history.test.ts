@@ -4,6 +4,7 @@ import type { InputOf } from '../../src-main/contract/contract.ts'
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 import { type LocalWorkbench, openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 const connection = 'local'
 const folder = newDataFolder()
@@ -136,7 +137,7 @@ it('explains records that are not in the log', async () => {
   await bench.call('storage.compact', { connection, topic, partition: 0 })
   expect((await explain(atOffset(0))).outcome).toBe('visible')
   expect((await explain({ ...atOffset(1), key: 'old' })).events.at(-1)).toMatchObject({ kind: 'compacted', link: { offset: 3 } })
-  await bench.call('topics.empty', { connection, topic })
+  await applyChange(bench, { kind: 'topics.empty', topics: [topic] })
   expect((await explain(atOffset(0))).events.at(-1)).toMatchObject({ kind: 'deleted', cause: 'delete-records' })
   await expect(explain({ ...atOffset(0), partition: 1 })).rejects.toThrow('profiles has no partition 1')
 })

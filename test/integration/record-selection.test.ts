@@ -304,11 +304,14 @@ describe('a query', () => {
     const target = { kind: 'local', names: { [topic]: 'query-local' } } as const
     const results = {
       scan: await collect(bench.stream('records.scan', { connection, topic, filter }, never)),
-      trace: await collect(bench.stream('trace.follow', { connection, topics: [topic], filter }, never)),
+      set: await collect(bench.stream('topicSet.scan', { connection, topics: { kind: 'names', names: [topic] }, filter }, never)),
       deadLetters: await collect(bench.stream('deadLetters.read', { connection, topic, filter }, never)),
     }
     for (const [name, items] of Object.entries(results)) {
-      const json = JSON.stringify(items)
+      // In a set, these fields repeat the matches.
+      const json = JSON.stringify(items, (key, value: unknown) =>
+        ['earlyRows', 'matchedFields'].includes(key) ? undefined : value,
+      )
       expect([sorted(json.match(/#\d+/g)?.map(idIn) ?? []), json], name).toEqual([expected(), expect.stringContaining(hint)])
     }
     await collect(bench.stream('slices.take', { connection, topics: [topic], filter, target }, never))

@@ -15,6 +15,7 @@ import { type ClusterName, clusterIds, replaceableCluster } from '../helpers/clu
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 import { scriptedCluster } from '../helpers/fakes/scripted-cluster.ts'
+import { tailRequest } from '../helpers/app/tail-request.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'brokerbench-replaced-'))
 const topics = ['orders', 'produced', 'copied']
@@ -88,7 +89,7 @@ it('stops a producer, a search and a copy when the cluster is replaced, and resu
     bench.stream('records.scan', { connection, topic: 'orders', filter: { kind: 'text', text: '7' } }, signal),
   )
   await isSearching
-  const tail = follow(bench.stream('records.tail', { connection, topic: 'orders' }, signal))
+  const tail = follow(bench.stream('topicSet.tail', tailRequest({ connection, topic: 'orders' }), signal))
   await tail.started()
 
   remote.leadTo('production')
@@ -129,7 +130,7 @@ it('logs in to another cluster once for the main process, workers and proxy toge
   // The proxy also checks the advertised address, in the background.
   await expect.poll(() => cluster.count(metadata)).toBe(2)
   const signal = signalOfTest()
-  const tail = () => follow(bench.stream('records.tail', { connection, topic: 'missing' }, signal)).failure
+  const tail = () => follow(bench.stream('topicSet.tail', tailRequest({ connection, topic: 'missing' }), signal)).failure
   const create = () => createTopic(connection, 'orders')
   /** Uses the connection in every way, beginning with `first`. */
   const countLogins = async (first: () => Promise<unknown>) => {

@@ -9,6 +9,8 @@ import { freePortRun } from '../helpers/system/free-ports.ts'
 import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
+import { readTopics } from '../helpers/app/watched-lists.ts'
 
 let folder: string
 let bench: LocalWorkbench
@@ -24,7 +26,7 @@ afterEach(async () => {
 
 const connection = 'local'
 const clusterFile = () => JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8'))
-const topics = async () => (await bench.call('topics.list', { connection })).topics.map(it => it.name)
+const topics = async () => (await readTopics(bench)).filter(it => !it.internal).map(it => it.name)
 const happened = async () =>
   (await bench.call('timeline.window', { connection, fromMs: 0, toMs: Date.now() })).events.map(
     ({ text, reason, topic, group, brokerId }) => ({ text, reason, subject: topic ?? group ?? brokerId }),
@@ -39,7 +41,8 @@ async function rebalance(groupId: string, topic: string): Promise<void> {
   await client.close()
 }
 async function audited(): Promise<AuditEntry | undefined> {
-  for await (const entry of bench.stream('connections.audit', {}, new AbortController().signal)) return entry
+  for await (const entry of bench.stream('connections.audit', {}, new AbortController().signal))
+    if (entry.call === 'local.reset') return entry
   return undefined
 }
 
@@ -47,7 +50,7 @@ it('a reset leaves a new, empty cluster, keeps files that do not belong to the c
   await bench.host.start()
   await bench.call('topics.create', { connection, topic: 'gone', partitions: 2, replicationFactor: 1 })
   await bench.call('local.addBroker', {})
-  await bench.call('topics.alterConfig', { connection, topic: 'gone', set: { 'retention.ms': '60000' } })
+  await applyChange(bench, { kind: 'topics.alterConfig', topic: 'gone', set: { 'retention.ms': '60000' } })
   await rebalance('readers', 'gone')
   await bench.call('local.restartBroker', { brokerId: 2 })
   // Each of them once, with its reason and exactly what it is about.

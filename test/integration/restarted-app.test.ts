@@ -7,6 +7,7 @@ import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
 import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import { freePortRun } from '../helpers/system/free-ports.ts'
+import { readTopics } from '../helpers/app/watched-lists.ts'
 
 const connection = 'local'
 const patience = { interval: 200 }
@@ -24,8 +25,7 @@ async function firstOf<T>(stream: (signal: AbortSignal) => AsyncIterable<T>): Pr
 const shopOf = ({ stream }: LocalWorkbench) => firstOf(signal => stream('sampleShop.watch', { connection }, signal))
 const rebalancesOf = ({ stream }: LocalWorkbench): Promise<readonly RebalanceEvent[]> =>
   firstOf(signal => stream('groups.rebalances', { connection, group: 'billing' }, signal))
-const topicNamed = async ({ call }: LocalWorkbench, name: string) =>
-  (await call('topics.list', { connection, includeInternal: true })).topics.find(topic => topic.name === name)
+const topicNamed = async (app: LocalWorkbench, name: string) => (await readTopics(app)).find(topic => topic.name === name)
 
 async function hasCommitted({ call }: LocalWorkbench, group: string): Promise<boolean> {
   const { partitions } = await call('groups.detail', { connection, group })

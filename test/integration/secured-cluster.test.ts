@@ -10,6 +10,8 @@ import { securedListenerOf } from '../../src-main/local-cluster/security/secured
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
+import type { Fault } from '../../broker-core/traffic/faults/fault.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 let folder: string
 let bench: LocalWorkbench
@@ -88,8 +90,8 @@ let changes = 0
 async function allowOnly(permissions: readonly PermissionView[]): Promise<void> {
   const { rules } = await bench.call('access.read', { connection: 'local' })
   const remove = rules?.filter(({ principal }) => principal === 'User:app') ?? []
-  await bench.call('access.changeRules', { connection: 'local', remove })
-  await bench.call('access.changeRules', { connection: 'local', add: [...permissions] })
+  await applyChange(bench, { kind: 'access.changeRules', remove })
+  await applyChange(bench, { kind: 'access.changeRules', add: [...permissions] })
   // A broker that has this topic has all metadata before it.
   const topic = `after-${(changes += 1)}`
   await bench.call('topics.create', { connection: 'local', topic, partitions: 1, replicationFactor: 2 })
@@ -177,17 +179,18 @@ it('requiring authentication rejects and names applications, while brokers, UI a
 
 const faultsOn = () => bench.host.faults.list().filter(it => it.ended === null)
 const writing = { principal: 'User:app', operation: 'WRITE', resourceType: 'TOPIC', resource: 'orders' }
+const denial = { deny: 'WRITE', user: 'app', resource: 'TOPIC:orders' }
 
-it.each<[SecurityFaultView, RegExp, RegExp]>([
-  [{ kind: 'expired-certificate' }, /certificate has expired/, /certificate/],
-  [{ kind: 'wrong-host-name' }, /does not match/, /certificate|^$/],
-  [{ kind: 'changed-password', user: 'app' }, /invalid credentials/, /wrong password/],
-  [{ kind: 'removed-permission', permission: writing }, /Not authorized/, /no permission to write the topic orders/],
-])('local.rehearse adds %j as a fault, and removes it', async (mishap, error, cause) => {
+it.each<[Fault, SecurityFaultView, RegExp, RegExp]>([
+  [{ certificate: 'expired' }, { kind: 'expired-certificate' }, /certificate has expired/, /certificate/],
+  [{ certificate: 'wrong-host' }, { kind: 'wrong-host-name' }, /does not match/, /certificate|^$/],
+  [{ password: 'changed', user: 'app' }, { kind: 'changed-password', user: 'app' }, /invalid credentials/, /wrong password/],
+  [denial, { kind: 'removed-permission', permission: writing }, /Not authorized/, /no permission to write the topic orders/],
+])('the fault %j rejects the application until it is removed', async (fault, mishap, error, cause) => {
   const rules = await bench.call('access.read', { connection: 'local' })
   const connected = application({ clientId: 'connected' }).producer()
   await connected.connect()
-  await bench.call('local.rehearse', { mishap })
+  const { id } = await bench.call('faults.add', { connection: 'local', fault: { ...fault, for: '1h' } })
   expect(faultsOn()).toMatchObject([{ fault: { for: '1h' }, hits: null }])
   expect((await bench.call('local.permissions', {})).rehearsal).toEqual({ mishap, sinceMs: expect.any(Number), untilMs: null })
   await expect(produce()).rejects.toThrow(error)
@@ -196,34 +199,26 @@ it.each<[SecurityFaultView, RegExp, RegExp]>([
     .poll(async () => (await clients()).find(it => it.clientId === 'connected')?.connections)
     .toBe(mishap.kind === 'removed-permission' ? 1 : 0)
   expect(await bench.call('access.read', { connection: 'local' })).toEqual(rules)
-  await bench.call('local.rehearse', { mishap: null })
+  await bench.call('faults.remove', { connection: 'local', id })
   expect(faultsOn()).toEqual([])
   await produce()
   await connected.disconnect()
 })
 
-it('local.rehearse replaces the fault of security, unless it is refused, and leaves other faults alone', async () => {
-  const sentences = () => faultsOn().map(it => it.sentence)
-  await bench.host.faults.add({ client: 'nobody', silent: true })
-  await bench.host.faults.add({ certificate: 'expired' })
-  await expect(bench.host.faults.add({ password: 'changed', user: 'app' })).rejects.toThrow(/is already active/)
-  for (const wrong of [{ operation: 'WRIT' }, { resourceType: 'ANY' }, { principal: 'User:brokerbench' }])
-    await expect(
-      bench.call('local.rehearse', { mishap: { kind: 'removed-permission', permission: { ...writing, ...wrong } } }),
-    ).rejects.toMatchObject({ failure: { code: 'BAD_INPUT' } })
-  expect(sentences()[1]).toBe('The certificate of the brokers has expired.')
-  await bench.call('local.rehearse', { mishap: { kind: 'removed-permission', permission: writing } })
-  expect(sentences().slice(1)).toEqual(['The user app has lost the permission to write the topic orders.'])
-  await expect(produce()).rejects.toThrow(/Not authorized/)
-  await bench.call('local.rehearse', { mishap: null })
-  expect(sentences()).toEqual([expect.stringContaining('nobody')])
+it('rejects a fault of security that is invalid, or while another one is active', async () => {
+  const add = (fault: Fault) => bench.call('faults.add', { connection: 'local', fault: { ...fault } })
+  for (const wrong of [{ deny: 'WRIT' }, { resource: 'ANY:orders' }, { user: 'brokerbench' }])
+    await expect(add({ ...denial, ...wrong })).rejects.toMatchObject({ failure: { code: 'BAD_INPUT' } })
+  await add(denial)
+  await expect(add({ certificate: 'expired' })).rejects.toThrow(/is already active/)
+  expect(faultsOn().map(it => it.sentence)).toEqual(['The user app has lost the permission to write the topic orders.'])
   await bench.host.faults.clear()
 })
 
 it('quotas are set, changed and deleted', async () => {
   const entity = [{ type: 'user', name: 'etl' } as const, { type: 'client-id', name: null } as const]
   const after = async (limits: Record<string, number | null>, expected: unknown) => {
-    await bench.call('access.setQuota', { connection: 'local', entity, limits })
+    await applyChange(bench, { kind: 'access.setQuota', entity, limits })
     await expect.poll(() => bench.call('access.quotas', { connection: 'local' })).toEqual(expected)
   }
   await after({ producer_byte_rate: 1_000 }, [{ entity, limits: { producer_byte_rate: 1_000 } }])
@@ -252,23 +247,21 @@ it('creates, renews and deletes a delegation token, and reveals its secret only 
 })
 
 it('a new password of the application is in the files for clients', async () => {
-  await bench.call('access.setPassword', { connection: 'local', user: 'app', password: 'another-one' })
+  await applyChange(bench, { kind: 'access.setPassword', user: 'app', password: 'another-one' })
   expect((await bench.call('local.clientSettings', { client: 'librdkafka' })).text).toContain('sasl.password=another-one\n')
   await expect.poll(() => produce().then(() => true, String)).toBe(true)
 })
 
 it('users are created with a password, and deleted', async () => {
   const names = async () => (await bench.call('access.read', { connection: 'local' })).users?.map(({ name }) => name)
-  await bench.call('access.setPassword', { connection: 'local', user: 'reporting', password: 'secret' })
+  await applyChange(bench, { kind: 'access.setPassword', user: 'reporting', password: 'secret' })
   await expect.poll(names).toEqual(['admin', 'app', 'reporting'])
-  await bench.call('access.removeUser', { connection: 'local', user: 'reporting' })
+  await applyChange(bench, { kind: 'access.removeUser', user: 'reporting' })
   await expect.poll(names).toEqual(['admin', 'app'])
 })
 
 async function applyPlanned(change: Change) {
-  const { fingerprint } = await bench.call('changes.plan', { connection: 'local', change })
-  const { outcome, plan } = await bench.call('changes.apply', { connection: 'local', change, fingerprint })
-  expect(outcome).toBe('applied')
+  const plan = await applyChange(bench, change)
   await bench.caughtUp()
   return plan
 }
@@ -317,15 +310,17 @@ it('reads ACLs and users of another cluster with its credentials, and changes th
   const add = [
     { principal: 'User:etl', operation: 'READ', resourceType: 'TOPIC', resource: 'etl-', pattern: 'PREFIXED' as const },
   ]
-  await expect(bench.call('access.changeRules', { connection, add })).rejects.toThrow(/read-only/)
+  await expect(applyChange({ ...bench, connection }, { kind: 'access.changeRules', add })).rejects.toThrow(/read-only/)
   await bench.call('connections.update', { connection, readOnly: false })
-  await bench.call('access.changeRules', { connection, add })
+  await applyChange({ ...bench, connection }, { kind: 'access.changeRules', add })
   const rule = { ...add[0], host: '*', permission: 'ALLOW' }
   const rules = async () => (await bench.call('access.read', { connection })).rules
   await expect.poll(rules).toContainEqual(rule)
   const wrong = [{ ...rule, operation: 'ANY' }] as never
-  await expect(bench.call('access.changeRules', { connection, remove: wrong })).rejects.toThrow(/is not a valid operation/)
-  await bench.call('access.changeRules', { connection, remove: add })
+  await expect(applyChange({ ...bench, connection }, { kind: 'access.changeRules', remove: wrong })).rejects.toThrow(
+    /is not a valid operation/,
+  )
+  await applyChange({ ...bench, connection }, { kind: 'access.changeRules', remove: add })
   await expect.poll(rules).not.toContainEqual(rule)
   const { application: user } = securedListenerOf(bench.host.shape) ?? {}
   const security = { protocol: 'sasl-tls', mechanism: 'SCRAM-SHA-512', username: 'app', caPem: ca } as const

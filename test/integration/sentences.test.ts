@@ -9,6 +9,7 @@ import { type InProcessCluster, startCluster } from '../helpers/clusters/in-proc
 import { slowPolling, readGroupVerdict, readTopicVerdict } from '../helpers/app/verdicts.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { steadyEnv } from '../helpers/waiting/steady-env.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 // The calls of the workbench on a real cluster. What takes longer than a moment is played in test/simulation/diagnosis.
 
@@ -129,7 +130,7 @@ describe.concurrent('a group that does not read', () => {
     await expect
       .poll(() => readTopicVerdict(workbench, left.name), slowPolling)
       .toMatch(/^All good\. 1 group has offsets here, but no members\./)
-    await workbench.call('topics.empty', { connection: workbench.connection, topic: left.name })
+    await applyChange(workbench, { kind: 'topics.empty', topics: [left.name] })
     await expect
       .poll(() => left.said(), slowPolling)
       .toMatch(/^The group has no members\. No records are waiting\. .* 40 records were deleted before being committed\.$/)

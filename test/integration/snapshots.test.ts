@@ -9,6 +9,8 @@ import { freePortRun } from '../helpers/system/free-ports.ts'
 import { kcat } from '../helpers/clients/kcat.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 import { openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
+import { readTopics } from '../helpers/app/watched-lists.ts'
 
 const connection = 'local'
 const segment = 'broker-1/orders-0/00000000000000000000.log'
@@ -34,7 +36,7 @@ async function started(options: Parameters<typeof openLocalWorkbench>[1] = {}) {
         value: { encoding: 'text', text },
       })
     ).offset
-  const topics = async () => (await bench.call('topics.list', { connection })).topics.map(it => it.name)
+  const topics = async () => (await readTopics(bench)).filter(it => !it.internal).map(it => it.name)
   const names = async () => (await bench.call('snapshots.list', {})).map(it => it.name)
   await create('orders')
   for (let count = 0; count < 3; count += 1) await write(large)
@@ -49,7 +51,7 @@ it('a snapshot shares large segments, stays as it was, and comes back with what 
   expect(await write('later')).toBe(3)
   expect(statSync(saved).ino).toBe(statSync(join(folder, segment)).ino)
   await create('later')
-  await call('topics.alterConfig', { connection, topic: 'orders', set: { 'retention.ms': '86400000' } })
+  await applyChange({ call, connection }, { kind: 'topics.alterConfig', topic: 'orders', set: { 'retention.ms': '86400000' } })
   await call('local.setProperties', { set: { 'num.partitions': '7' } })
   expect(await call('snapshots.list', {})).toMatchObject([
     { name: '../seeded', since: { records: 1, removedRecords: 0, newTopics: ['later'], deletedTopics: [], changedSettings: 2 } },
@@ -149,7 +151,7 @@ it('a restored cluster still requires authentication, with the current passwords
   await call('snapshots.save', { name: 'open' })
   await call('local.secure', {})
   await call('snapshots.save', { name: 'secured' })
-  await call('access.setPassword', { connection, user: 'app', password: 'a new password' })
+  await applyChange({ call, connection }, { kind: 'access.setPassword', user: 'app', password: 'a new password' })
   await call('local.closePlain', { isClosed: true })
   for (const name of ['secured', 'open']) {
     await call('snapshots.restore', { name })

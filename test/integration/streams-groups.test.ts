@@ -11,6 +11,8 @@ import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
 import { createTopology, StreamsMember } from '../helpers/clients/streams-member.ts'
 import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 import { openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
+import { readGroupList } from '../helpers/app/watched-lists.ts'
 
 const group = 'shop'
 const connection = 'local'
@@ -69,8 +71,8 @@ async function feed(cluster: Cluster, value: string): Promise<void> {
 }
 
 it('shows a streams group with its members, rebalances and deliveries, and injects errors into its heartbeats', async () => {
-  const { cluster, call } = await start([{ name: 'orders', partitions: 2 }, 'refunds'])
-  await call('groups.list')
+  const { cluster, workbench, call } = await start([{ name: 'orders', partitions: 2 }, 'refunds'])
+  await readGroupList(workbench)
   const topology = createTopology(group, ['orders', 'refunds'])
   runMember(cluster.bootstrap, 'shop-1', topology)
   // Task 0_1 has no partition of refunds.
@@ -124,16 +126,16 @@ it('keeps a running application through a reset and a restore, and removes one t
 })
 
 it('resets the offsets of a streams group once a scenario has expired its members, and puts them into a slice', async () => {
-  const { cluster, workbench, call } = await start(['orders'])
+  const { cluster, workbench } = await start(['orders'])
   const running = runMember(cluster.bootstrap, 'shop-1')
   await feed(cluster, 'first')
   await feed(cluster, 'second')
   await running.stop()
   const moves = [{ topic: 'orders', partition: 0, from: 2, to: 1 }]
-  await expect(call('groups.applyReset', { group, moves })).rejects.toThrow(/member/)
+  await expect(applyChange(workbench, { kind: 'groups.applyReset', group, moves })).rejects.toThrow(/member/)
   const client = connect(cluster.bootstrap, 'test')
   await expireSessions(client)
-  await call('groups.applyReset', { group, moves })
+  await applyChange(workbench, { kind: 'groups.applyReset', group, moves })
   const target = { kind: 'local', names: { orders: 'copy' } }
   workbench.follow('slices.take', { connection, topics: ['orders'], groups: null, target })
   await expect

@@ -7,6 +7,9 @@ import type { AuditEntry } from '../../src-main/contract/views/app.ts'
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { openLocalWorkbench, openWorkbenchOn } from '../helpers/app/workbench-in-process.ts'
+import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
+import { createClient } from '../../broker-core/client/connect-cluster.ts'
+import { steadyEnv } from '../helpers/waiting/steady-env.ts'
 
 it('a planned change is audited without secrets, and can be undone after a restart', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -30,7 +33,9 @@ it('a planned change is audited without secrets, and can be undone after a resta
     return (await bench.call('changes.apply', { ...request, fingerprint })).outcome
   }
   const setAsColleague = async (value: string) => {
-    await bench.call('topics.alterConfig', { connection, topic, set: { [name]: value } })
+    const colleague = createClient({ bootstrap: bench.host.bootstrap, clientId: 'colleague' }, steadyEnv())
+    await alterConfigs(colleague, { type: 'topic', name: topic }, [{ name, operation: 'set', value }])
+    await colleague.close()
     await bench.caughtUp()
   }
   const readValue = async () => (await bench.call('topics.config', { connection, topic })).find(it => it.name === name)?.value

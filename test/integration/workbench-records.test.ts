@@ -3,11 +3,13 @@ import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { ProduceProgress, RecordRow } from '../../src-main/contract/views/records.ts'
-import type { TailItem } from '../../src-main/contract/views/search.ts'
+import type { TailRows } from '../../src-main/contract/views/search.ts'
 import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
 import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { fillTopic, recordCount } from '../helpers/app/workbench-walk.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
+import { tailRequest } from '../helpers/app/tail-request.ts'
 
 const firstMs = 1_700_000_000_000
 const atSecond = (second: number) => firstMs + second * 1_000
@@ -144,7 +146,7 @@ describe('records of a topic', () => {
       await workbench.call('topics.create', { connection: workbench.connection, topic: target, partitions: 2 })
     })
     beforeEach(async () => {
-      await workbench.call('topics.empty', { connection: workbench.connection, topic: target })
+      await applyChange(workbench, { kind: 'topics.empty', topics: [target] })
     })
 
     it('from a template, with counts and latencies', async () => {
@@ -235,7 +237,9 @@ describe('records of a topic', () => {
     const tailed = 'tailed'
     await call('topics.create', { connection, topic: tailed, partitions: 3 })
     const abort = new AbortController()
-    const tail = stream('records.tail', { connection, topic: tailed, fields: ['n'] }, abort.signal)[Symbol.asyncIterator]()
+    const tail = stream('topicSet.tail', tailRequest({ connection, topic: tailed, fields: ['n'] }), abort.signal)[
+      Symbol.asyncIterator
+    ]()
     const ready = (await tail.next()).value
     if (ready?.kind !== 'ready') throw new Error('not ready')
     const count = 20_000
@@ -246,12 +250,15 @@ describe('records of a topic', () => {
       new AbortController().signal,
     ))
       if (item.state === 'done') expect(item.acked).toBe(count)
-    let next: readonly number[] = ready.from
+    const starts = [0, 0, 0]
+    expect(ready.from).toMatchObject([{ topic: tailed, offsets: starts }])
+    let next: readonly (number | null)[] = starts
     let seenTotal = 0
     while (seenTotal < count) {
       const item = (await tail.next()).value
       if (item?.kind !== 'rows') throw new Error('no rows')
-      ;({ next, seenTotal } = item)
+      next = item.next[0]?.offsets ?? next
+      seenTotal = item.seenTotal
       expect(item.rows.length).toBeLessThanOrEqual(20)
       expect(item.heldBytes).toBeLessThan(10_000)
     }
@@ -261,7 +268,7 @@ describe('records of a topic', () => {
     const opening = { connection, topic: tailed, partitions: null, start, isolation: 'read-committed', fields: ['n'] } as const
     const session = await call('records.open', opening)
     const numbers: number[] = []
-    for (let from: readonly number[] = ready.from; from.some((offset, at) => offset < (next[at] ?? 0)); ) {
+    for (let from: readonly number[] = starts; from.some((offset, at) => offset < (next[at] ?? 0)); ) {
       const page = await call('records.page', { session: session.session, from: [...from], direction: 'forward', count: 1_000 })
       numbers.push(...page.rows.map(row => Number(row.fields[0])))
       from = page.end
@@ -280,8 +287,8 @@ describe('records of a topic', () => {
     const messages = [...keys.map(key => ({ key, value: 'new', partition: 1 })), { value: 'old', partition: 0 }]
     await producer.send({ topic: source.topic, messages })
     await producer.disconnect()
-    const items: Extract<TailItem, { kind: 'rows' }>[] = []
-    for await (const item of stream('records.tail', { ...source, from: [1, 7], burstRowsMax: 1_500 }, signal)) {
+    const items: TailRows[] = []
+    for await (const item of stream('topicSet.tail', tailRequest({ ...source, from: [1, 7], burstRowsMax: 1_500 }), signal)) {
       if (item.kind === 'rows') items.push(item)
       if (items.at(-1)?.seenTotal === 1_503) break
     }
@@ -383,9 +390,9 @@ describe('records of a topic', () => {
       shown['keys'] = (await call('keys.page', { table, find: key, from: 0, count: 10 })).rows[0]?.record.key?.text
       break
     }
-    for await (const item of stream('records.tail', { ...reading, filter }, signal)) {
+    for await (const item of stream('topicSet.tail', tailRequest({ ...reading, filter }), signal)) {
       if (item.kind === 'ready') await produce(text)
-      if (item.kind !== 'rows') continue
+      if (item.kind !== 'rows' || item.seen === 0) continue
       shown['live'] = item.rows[0]?.value?.text
       break
     }

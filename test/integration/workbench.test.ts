@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type InProcessCluster, smallInternalTopics, startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../helpers/app/workbench-walk.ts'
+import { applyChange } from '../helpers/app/apply-change.ts'
 
 describe('the workbench on the local cluster', () => {
   let cluster: InProcessCluster
@@ -72,10 +73,13 @@ describe('the workbench on the local cluster', () => {
     await cluster.caughtUp()
     const plan = await call('topics.planReassignment', { connection, topics: [topic], replicationFactor: 2 })
     expect(plan.moves.every(move => new Set(move.to).size === 2)).toBe(true)
-    await call('topics.reassign', {
-      connection,
-      moves: plan.moves.map(({ topic: name, partition, to }) => ({ topic: name, partition, replicas: [...to] })),
-    })
+    await applyChange(
+      { call, connection },
+      {
+        kind: 'topics.reassign',
+        moves: plan.moves.map(({ topic: name, partition, to }) => ({ topic: name, partition, replicas: [...to] })),
+      },
+    )
     const abort = new AbortController()
     for await (const under of workbench.stream('topics.reassignments', { connection }, abort.signal))
       if (under.length === 0) abort.abort()

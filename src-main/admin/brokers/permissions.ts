@@ -115,12 +115,3 @@ function toFaultView(fault: Fault): SecurityFaultView {
   if (fault.password !== undefined) return { kind: 'changed-password', user: fault.user ?? '' }
   return { kind: fault.certificate === 'expired' ? 'expired-certificate' : 'wrong-host-name' }
 }
-
-/** The reverse of `toFaultView`: returns the fault that the brokers must inject. */
-export function toSecurityFault(view: SecurityFaultView): Fault {
-  if (view.kind === 'changed-password') return { password: 'changed', user: view.user }
-  if (view.kind !== 'removed-permission') return { certificate: view.kind === 'expired-certificate' ? 'expired' : 'wrong-host' }
-  const { operation, principal, resource, resourceType } = view.permission
-  // `User:alice` becomes `alice`. The brokers take a name with a colon for a full principal, so `User:a:b` must keep its prefix.
-  return { deny: operation, user: principal.replace(/^User:(?=[^:]*$)/, ''), resource: `${resourceType}:${resource}` }
-}

@@ -120,10 +120,9 @@ export async function prepareReset(sources: GroupChangeSources, change: ChangeOf
     blocked: state.blockedReason === null ? findCommitSincePreview(change.moves, committed) : hasMembersText,
     precondition: [differences.map(it => [it.name, it.before, it.after]), [...topicIds]],
     async apply() {
-      const { rows } = await applyReset(client, { group, moves }, { signal, announce: () => sources.announce(moves) })
-      const failedRows = rows.filter(it => it.error !== null)
+      const failedRows = await applyReset(client, { group, moves }, { signal, announce: () => sources.announce(moves) })
       const problems = failedRows.map(it => `${toName(it)}: ${it.error}`)
-      if (failedRows.length === rows.length) throw refused(`No offset was changed. ${formatList(problems)}`)
+      if (failedRows.length === moves.length) throw refused(`No offset was changed. ${formatList(problems)}`)
       for (const row of failedRows) failed.add(toName(row))
       return problems
     },

@@ -74,7 +74,7 @@ export async function prepareAddPartitions(
     blocked: metadata.isInternal ? internalReason : countReason,
     precondition: [metadata.topicId, count],
     async apply() {
-      await addPartitions(client, { topic, total, validateOnly: false }, signal)
+      await addPartitions(client, { topic, total }, signal)
       return []
     },
     async readBack() {

@@ -19,7 +19,7 @@ import {
   type SampledGroup,
 } from '../../sampling/polling/probe.ts'
 import { alterConfigs, type ConfigChange, type ConfigValue, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
-import type { ParsedOf } from '../../contract/contract.ts'
+import type { ChangeOf } from '../../contract/calls/changes.ts'
 import { knownRecords, pickTimeLag, unknownLag } from '../../contract/lag.ts'
 import { addTimeLag, sumUpGroupPartitions, toGroupPartition } from './group-partitions.ts'
 import { fetchStartAndEndOffsets } from './start-and-end-offsets.ts'
@@ -43,13 +43,12 @@ export async function fetchGroupSettings(client: KafkaClient, group: string, sig
 
 export async function changeGroupSetting(
   client: KafkaClient,
-  { group, name, value }: ParsedOf<'groups.changeSetting'>,
+  { group, name, value }: ChangeOf<'groups.changeSetting'>,
   signal: AbortSignal,
-): Promise<null> {
+): Promise<void> {
   const change: ConfigChange = { name, value, operation: value === null ? 'remove' : 'set' }
   const { error, message } = await alterConfigs(client, { type: 'group', name: group }, [change], { signal, timeoutMs: 10_000 })
   if (error !== 'NONE') throw toClientError(error, message, { api: 'IncrementalAlterConfigs', group })
-  return null
 }
 
 /** Summarizes a group for lists, from the sampler's last poll. */

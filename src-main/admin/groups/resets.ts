@@ -5,8 +5,9 @@ import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { badInput, toClientError, notFound, refused } from '../../base/failures.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
+import type { ChangeOf } from '../../contract/calls/changes.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
+import type { ResetPlan, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../../records/reading/next-record-time.ts'
 import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
@@ -108,44 +109,34 @@ async function addTargetTimestamp(client: KafkaClient, row: ResetRow, signal: Ab
 }
 
 /** A move changes the offset of one partition `from` the committed offset that the preview showed (null if none) `to` a new offset. */
-export type OffsetMove = ParsedOf<'groups.applyReset'>['moves'][number] & { readonly metadata?: string | undefined }
+export type OffsetMove = ChangeOf<'groups.applyReset'>['moves'][number] & { readonly from: number | null }
 
 /**
- * Changes the offsets as planned, then reads them again. Throws REFUSED if the group has committed new offsets since the preview,
- * or has members. When these checks have passed, it calls `announce`, which tells monitoring that the offsets are about to jump.
+ * Changes the offsets as planned, and returns the partitions that failed. Throws REFUSED if the group has committed new offsets since the
+ * preview, or has members. When these checks have passed, it calls `announce`, which tells monitoring that the offsets are about to jump.
  */
 export async function applyReset(
   client: KafkaClient,
   request: { readonly group: string; readonly moves: readonly OffsetMove[] },
   { signal, announce }: { readonly signal: AbortSignal; readonly announce: () => void },
-): Promise<ResetResult> {
+): Promise<(TopicPartition & { readonly error: string })[]> {
   const { group, moves } = request
   const groupOffsets = await openGroupOffsets(client, group, signal)
   if (groupOffsets.blockedReason !== null) throw refused(groupOffsets.blockedReason)
   const committed = await groupOffsets.fetch()
   const conflict = findCommitSincePreview(moves, committed)
   if (conflict !== null) throw refused(conflict, 'Nothing was changed. Preview a new reset from the current offsets.')
-  const offsetsBefore = offsetsByPartition(committed)
   announce()
   const offsets = moves.map(({ topic, partition, to, metadata }) => ({ topic, partition, offset: to, metadata }))
   const outcomes = await groupOffsets.alter(offsets)
   const errors = new Map(outcomes.map(it => [toPartitionKey(it.topic, it.partition), it.error]))
-  const offsetsAfter = offsetsByPartition(await groupOffsets.fetch())
-  return {
-    group,
-    rows: moves.map(({ topic, partition }) => {
-      const key = toPartitionKey(topic, partition)
-      const error = errors.get(key) ?? 'UNKNOWN_SERVER_ERROR'
-      return {
-        topic,
-        partition,
-        before: offsetsBefore.get(key) ?? null,
-        after: offsetsAfter.get(key) ?? null,
-        error: error === 'NONE' ? null : error,
-      }
-    }),
-    undo: reverseMoves(moves.filter(move => errors.get(toPartitionKey(move.topic, move.partition)) === 'NONE')),
-  }
+  return moves
+    .map(({ topic, partition }) => ({
+      topic,
+      partition,
+      error: errors.get(toPartitionKey(topic, partition)) ?? 'UNKNOWN_SERVER_ERROR',
+    }))
+    .filter(it => it.error !== 'NONE')
 }
 
 const offsetsByPartition = (offsets: readonly (TopicPartition & { readonly offset: number })[]): Map<string, number> =>
@@ -164,15 +155,10 @@ export function findCommitSincePreview(
   return `The group has committed new offsets since the preview (${outdated.topic}-${outdated.partition}).`
 }
 
-/** Returns the moves that restore the previous offsets. A partition that had no committed offset cannot be restored. */
-const reverseMoves = (moves: readonly OffsetMove[]) =>
-  moves.flatMap(({ topic, partition, from, to }) => (from === null ? [] : [{ topic, partition, from: to, to: from }]))
-
-export async function deleteGroup(client: KafkaClient, group: string, signal: AbortSignal): Promise<null> {
+export async function deleteGroup(client: KafkaClient, group: string, signal: AbortSignal): Promise<void> {
   const [outcome] = await deleteGroups(client, [group], { signal })
   if (outcome !== undefined && outcome.error !== 'NONE')
     throw toClientError(outcome.error, outcome.message, { api: 'DeleteGroups', group })
-  return null
 }
 
 /**
@@ -181,9 +167,9 @@ export async function deleteGroup(client: KafkaClient, group: string, signal: Ab
  */
 export async function deleteOffsets(
   client: KafkaClient,
-  { group, topic, partitions }: Omit<ParsedOf<'groups.deleteOffsets'>, 'connection'>,
+  { group, topic, partitions }: ChangeOf<'groups.deleteOffsets'>,
   signal: AbortSignal,
-): Promise<DeletedOffsets> {
+): Promise<void> {
   const groupOffsets = await openGroupOffsets(client, group, signal)
   if (groupOffsets.isShareGroup && partitions !== null)
     throw refused('a share group’s offsets can only be deleted for a whole topic')
@@ -200,5 +186,4 @@ export async function deleteOffsets(
       'Stop these members first, or let them unsubscribe from the topic.',
     )
   if (failed !== undefined) throw toClientError(failed.error, failed.message, { api: 'OffsetDelete', topic, group })
-  return { topic, partitions: offsetsToDelete.map(({ partition, offset }) => ({ partition, offset })) }
 }

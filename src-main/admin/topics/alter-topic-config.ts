@@ -17,11 +17,10 @@ export interface TopicConfigRequest {
   readonly topic: string
   readonly set: Readonly<Record<string, string>>
   readonly reset: readonly string[]
-  readonly validateOnly?: boolean
 }
 
-export async function alterTopicConfig(client: KafkaClient, request: TopicConfigRequest, signal: AbortSignal): Promise<null> {
-  const { topic, set, reset, validateOnly = false } = request
+export async function alterTopicConfig(client: KafkaClient, request: TopicConfigRequest, signal: AbortSignal): Promise<void> {
+  const { topic, set, reset } = request
   const changes: ConfigChange[] = [
     ...Object.entries(set).map(([name, value]) => ({ name, operation: 'set' as const, value })),
     ...reset.map(name => ({ name, operation: 'remove' as const, value: null })),
@@ -30,10 +29,9 @@ export async function alterTopicConfig(client: KafkaClient, request: TopicConfig
   const outcome =
     (await findConfigApi(client, signal)) === 'replacing'
       ? await replaceOverrides(client, request, signal)
-      : await alterConfigs(client, { type: 'topic', name: topic }, changes, { validateOnly, signal })
+      : await alterConfigs(client, { type: 'topic', name: topic }, changes, { signal })
   // Both APIs need the same permission.
   if (outcome.error !== 'NONE') throw toClientError(outcome.error, outcome.message, { api: 'IncrementalAlterConfigs', topic })
-  return null
 }
 
 export const findConfigApi = (client: KafkaClient, signal: AbortSignal): Promise<'incremental' | 'replacing' | 'none'> =>
@@ -59,7 +57,7 @@ export function findReplacementProblem(entries: readonly ConfigEntryView[], requ
 }
 
 async function replaceOverrides(client: KafkaClient, request: TopicConfigRequest, signal: AbortSignal): Promise<Outcome> {
-  const { topic, set, validateOnly = false } = request
+  const { topic, set } = request
   const entries = await readTopicConfig(client, topic, signal)
   const problem = findReplacementProblem(entries, request)
   if (problem !== null) throw refused(problem)
@@ -67,7 +65,7 @@ async function replaceOverrides(client: KafkaClient, request: TopicConfigRequest
     ...listUntouched(entries, request).flatMap(({ name, value, source }) => (source === 'topic' ? [{ name, value }] : [])),
     ...Object.entries(set).map(([name, value]) => ({ name, value })),
   ]
-  const body = { resources: [{ resourceType: resourceTypes.topic, resourceName: topic, configs }], validateOnly }
+  const body = { resources: [{ resourceType: resourceTypes.topic, resourceName: topic, configs }], validateOnly: false }
   const reply = await controllerCall(client, alterConfigsApi, body, ({ responses }) => responses.map(it => it.errorCode), {
     signal,
   })

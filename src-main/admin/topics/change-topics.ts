@@ -2,6 +2,7 @@ import { deleteRecordsBefore } from '../../../broker-core/client/admin/delete-re
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { createPartitions, createTopics, deleteTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { ChangeOf } from '../../contract/calls/changes.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { NamedOutcome, TopicCreated, TopicLayout } from '../../contract/views/topics.ts'
 import { badInput, toClientError, toFailure } from '../../base/failures.ts'
@@ -121,20 +122,18 @@ export async function dropTopics(client: KafkaClient, topics: readonly string[],
 
 export async function addPartitions(
   client: KafkaClient,
-  request: Omit<ParsedOf<'topics.addPartitions'>, 'connection'>,
+  { topic, total }: Omit<ChangeOf<'topics.addPartitions'>, 'kind'>,
   signal: AbortSignal,
-): Promise<null> {
-  const { topic, total, validateOnly } = request
-  const outcome = await createPartitions(client, topic, total, { validateOnly, signal })
+): Promise<void> {
+  const outcome = await createPartitions(client, topic, total, { signal })
   if (outcome.error !== 'NONE') throw toClientError(outcome.error, outcome.message, { api: 'CreatePartitions', topic })
-  return null
 }
 
 /**
  * Deletes all records by moving the start of every partition to its current end (DeleteRecords). Throws the first error, even if
  * other partitions have been emptied.
  */
-export async function emptyTopic(client: KafkaClient, topic: string, signal: AbortSignal): Promise<null> {
+export async function emptyTopic(client: KafkaClient, topic: string, signal: AbortSignal): Promise<void> {
   const { partitions } = await client.topic(topic, { signal })
   const queries = partitions.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
   const ends = await listOffsets(client, queries, { signal })
@@ -147,5 +146,4 @@ export async function emptyTopic(client: KafkaClient, topic: string, signal: Abo
   )
   const failed = deleted.find(it => it.error !== 'NONE')
   if (failed !== undefined) throw toClientError(failed.error, failed.message, { api: 'DeleteRecords', topic })
-  return null
 }

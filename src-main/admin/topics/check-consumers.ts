@@ -1,6 +1,5 @@
 // Finds the groups that consume given topics. The "sampler" polls the groups' offsets in the background, and keeps a sample of each.
-// In a small cluster, it reads all groups in every poll, so its samples have the result. In a large cluster, it reads only some groups
-// per poll, so committed offsets are also requested from the brokers.
+// In a large cluster, it reads only some groups per poll, so committed offsets are also requested from the brokers.
 import { describeGroup, describeListedGroups, type GroupDetails } from '../../../broker-core/client/admin/describe-group.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
@@ -15,7 +14,7 @@ import { hiddenGroupsText } from '../../shared/wording/lag-text.ts'
 import type { CheckedConsumers } from '../../contract/views/topics.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { findOfflineCoordinators, offsetsTopic } from '../../sampling/groups/offline-coordinators.ts'
-import { describeMissingGroups, isGroupRead } from './topic-consumers.ts'
+import { isGroupRead } from './topic-consumers.ts'
 
 /** An OffsetFetch response has an entry for each requested partition of each group. This many are about 1 MB. */
 const responseEntriesMax = 50_000
@@ -26,29 +25,10 @@ const requestTimeoutMs = 10_000
 const upToDateMs = 5_000
 /** The limit for reading the offsets of all groups. */
 const deadlineMs = 30_000
-const firstPollTimeoutMs = 5_000
 const groupsPerDescribe = 200
 const singleDescribesAtOnce = 8
 
 type Monitor = Pick<ConnectionMonitor, 'polling' | 'sampler'>
-
-/** Lists the groups that consume these topics, and says in `incomplete` why some may be missing. */
-export async function checkConsumers(
-  monitor: Monitor,
-  topics: readonly string[],
-  signal: AbortSignal,
-): Promise<CheckedConsumers> {
-  const { sampler } = monitor
-  const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
-  if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
-  const isLargeCluster = sampler.budget.isLimited
-  if (isLargeCluster) return await requestConsumers(monitor, topics, signal)
-  return {
-    topics: topics.map(topic => ({ topic, groups: sampler.groupsOf(topic).map(it => it.group) })),
-    // Adds `incomplete` if the first poll has still not finished.
-    ...describeMissingGroups(sampler),
-  }
-}
 
 /** Requests the offsets of all groups if that is cheap, and otherwise of those that the sampler has not read. */
 export async function requestConsumers(

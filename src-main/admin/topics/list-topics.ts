@@ -1,19 +1,15 @@
-// Lists the topics of a cluster, either once or as a stream of updates for the UI. A topic's row has two sources:
+// Lists the topics of a cluster as a stream of updates for the UI. A topic's row has two sources:
 // - The *sampler* polls metadata and offsets in the background. It publishes a sample after each poll, in `sampler.now`.
 // - The *details*, which are configs and sizes, come from a cache that this file refreshes.
 // The stream splits each update into *parts* of a few hundred topics, so that the UI stays responsive. Only the last part has `isWhole`.
 // In a *large* cluster, the sampler limits its traffic (`budget.isLimited`), so the figures arrive gradually.
-import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { formatDuration, plural } from '../../shared/text/numbers.ts'
-import type { TopicList, TopicListPart, TopicSummary } from '../../contract/views/topics.ts'
-import { fetchAllTopics, findTopicsAsOfMs } from '../../sampling/topics/all-topics.ts'
+import type { TopicListPart, TopicSummary } from '../../contract/views/topics.ts'
 import type { ClusterSample } from '../../sampling/cluster-sample.ts'
 import type { Topics } from '../../sampling/topics/topic-details.ts'
-import { mayBeLarge, type TopicDetailsCache } from '../../sampling/topics/topic-details-cache.ts'
+import type { TopicDetailsCache } from '../../sampling/topics/topic-details-cache.ts'
 import { oncePer } from '../../base/once.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
-import { isInternal } from '../../base/internal-topics.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { summarizeTopic } from './topic-summary.ts'
 
@@ -25,8 +21,6 @@ const firstLoadTimeoutMs = 300
 const refreshTimeoutMs = 10_000
 /** In a large cluster, a refresh only waits this long. Details that arrive later are sent after the next poll. */
 const largeClusterRefreshTimeoutMs = 1_000
-/** After this time, `listTopicSummaries` returns with the details that have arrived so far. */
-const listTimeoutMs = 700
 
 /** `missing` names, for the user, the data that could not be loaded. `removed` has the names of deleted topics. */
 type UpdateFields = Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure' | 'removed'>
@@ -64,37 +58,6 @@ export async function* watchTopics(monitor: Monitor, signal: AbortSignal): Async
 /** Every topic has a cleanup.policy, so a missing one means that the topic's configs are not in the cache. */
 const hasUncachedConfigs = (topics: Topics, topicDetails: TopicDetailsCache): boolean =>
   [...topics.keys()].some(name => topicDetails.config(name, 'cleanup.policy') === undefined)
-
-/** Lists the topics for a single call, with the details that arrive within a moment. */
-export async function listTopicSummaries(
-  monitor: ConnectionMonitor,
-  { includeInternal, signal }: { readonly includeInternal: boolean; readonly signal: AbortSignal },
-): Promise<Omit<TopicList, 'asOfMs'>> {
-  const { client, sampler, topicDetails } = monitor
-  const { topics } = await fetchAllTopics(client, { signal, timeoutMs: 10_000 })
-  const listedTopics = sortTopics(topics).filter(topic => includeInternal || !isInternal(topic))
-  // The record counts come from the sampler, so this waits briefly for its first poll.
-  const needsFirstPoll = listedTopics.length > 0 && !hasSuccessfulPoll(sampler.now.value)
-  await Promise.all([
-    topicDetails.refresh(topics, cacheMaxAgeMs, listTimeoutMs),
-    needsFirstPoll ? sampler.nextRound(listTimeoutMs) : undefined,
-  ])
-  const summaries = listedTopics.map(topic => summarizeTopic(topic, { sampler, topicDetails }))
-  const isLargeCluster = sampler.budget.isLimited || mayBeLarge(topics)
-  const gaps = isLargeCluster ? describeGaps(summaries, client) : []
-  return { topics: summaries, missing: [...topicDetails.missing, ...gaps] }
-}
-
-/** A large cluster is read gradually. Describes what the list may therefore lack. */
-function describeGaps(topics: readonly TopicSummary[], client: KafkaClient): string[] {
-  const gaps: string[] = []
-  const incompleteCount = topics.filter(it => it.records === null || it.sizeBytes === null || it.cleanupPolicy === null).length
-  if (incompleteCount > 0) gaps.push(`figures of ${plural(incompleteCount, 'topic')} (not read yet)`)
-  const nowMs = client.env.clock.nowMs()
-  const ageMs = nowMs - (findTopicsAsOfMs(client) ?? nowMs)
-  if (ageMs > cacheMaxAgeMs) gaps.push(`topics created in the last ${formatDuration(ageMs)} (not listed yet)`)
-  return gaps
-}
 
 /** Sorts by name. The result is cached for each map of topics. */
 const sortTopics = oncePer((topics: Topics) => [...topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1)))

@@ -13,10 +13,9 @@ import { partitionName, type TopicPartition } from '../../../broker-core/kafka/m
 import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ReassignmentMove, ReassignmentPlan, ReassignmentView, NamedOutcome } from '../../contract/views/topics.ts'
-import { badInput, refused, toClientError } from '../../base/failures.ts'
+import { badInput } from '../../base/failures.ts'
 import { namedOutcome } from './change-topics.ts'
 import { balanceReplicas } from './reassignment-plan.ts'
-import type { ReplicationThrottles } from './replication-throttles.ts'
 import { listAddedReplicas, type MovingPartition } from './throttled-replicas.ts'
 
 const pollIntervalMs = 2_000
@@ -120,25 +119,6 @@ function planMove(
   }
 }
 
-/** Starts the reassignment. The brokers copy the data in the background. Throws the first error. */
-export async function reassign(
-  client: KafkaClient,
-  request: ParsedOf<'topics.reassign'>,
-  throttles: ReplicationThrottles,
-  signal: AbortSignal,
-): Promise<null> {
-  const { connection, moves, throttleBytesPerSecond: bytesPerSecond } = request
-  await rejectUncleanCancellation(client, moves, signal)
-  const partitions = bytesPerSecond === null ? [] : await fetchMovingPartitions(client, moves, signal)
-  const outcomes = await throttles.set({ connection, partitions, bytesPerSecond }, signal, () =>
-    startReassignments(client, moves, signal),
-  )
-  const failed = outcomes.find(it => it.error !== 'NONE')
-  if (failed !== undefined)
-    throw toClientError(failed.error, failed.message, { api: 'AlterPartitionReassignments', topic: failed.topic })
-  return null
-}
-
 /**
  * A new target that only drops replicas that are being added never completes (LEAD-10), so such a move is cancelled first. Submitting the
  * target afterwards also restores the order of the replicas, which a cancellation does not.
@@ -172,52 +152,6 @@ async function fetchAbandonedMoves(
       listAddedReplicas(move).some(id => !target.includes(id))
     )
   })
-}
-
-/** With unclean leader elections, cancelling such a move loses records. Only a plan can warn of that. */
-async function rejectUncleanCancellation(
-  client: KafkaClient,
-  changes: readonly ReassignmentToMake[],
-  signal: AbortSignal,
-): Promise<void> {
-  const abandoned = await fetchAbandonedMoves(client, changes, signal)
-  if (abandoned.length === 0) return
-  const { topics } = await client.refresh([...new Set(abandoned.map(it => it.topic))], { signal })
-  const unclean = abandoned.find(it => !topics.get(it.topic)?.partitions[it.partition]?.isr.some(id => it.from.includes(id)))
-  if (unclean !== undefined)
-    throw refused(`No original replica of ${toName(unclean)} is in sync, so ending its reassignment could lose records.`)
-}
-
-async function fetchMovingPartitions(
-  client: KafkaClient,
-  moves: ParsedOf<'topics.reassign'>['moves'],
-  signal: AbortSignal,
-): Promise<MovingPartition[]> {
-  const { topics } = await client.refresh([...new Set(moves.map(move => move.topic))], { signal })
-  const originals = new Map((await fetchRunningMoves(client, signal)).map(it => [`${it.topic} ${it.partition}`, it.from]))
-  return moves.map(({ topic, partition, replicas }) => ({
-    topic,
-    partition,
-    from: originals.get(`${topic} ${partition}`) ?? topics.get(topic)?.partitions[partition]?.replicas ?? [],
-    to: replicas,
-  }))
-}
-
-export async function cancelReassignment(
-  client: KafkaClient,
-  request: ParsedOf<'topics.cancelReassignment'>,
-  signal: AbortSignal,
-): Promise<null> {
-  const partitions = request.partitions ?? (await listReassignments(client, { signal }))
-  if (partitions.length === 0) return null
-  // In AlterPartitionReassignments, a null replica list cancels the reassignment.
-  const changes = partitions.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
-  const outcomes = await alterReassignments(client, changes, { signal })
-  // A reassignment that has ended in the meantime needs no cancelling.
-  const failed = outcomes.find(it => it.error !== 'NONE' && it.error !== 'NO_REASSIGNMENT_IN_PROGRESS')
-  if (failed !== undefined)
-    throw toClientError(failed.error, failed.message, { api: 'AlterPartitionReassignments', topic: failed.topic })
-  return null
 }
 
 /** Yields the progress, measured by the size of the replicas, until the signal aborts. */

@@ -3,15 +3,7 @@ import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import {
-  listQuotas,
-  setQuota,
-  listAclViews,
-  changeAcls,
-  listScramUsers,
-  removeUser,
-  setPassword,
-} from '../../admin/access/access-control.ts'
+import { listQuotas, listAclViews, listScramUsers } from '../../admin/access/access-control.ts'
 import { listTokens, createToken, expireToken, renewToken, fetchTokenHmac } from '../../admin/access/delegation-tokens.ts'
 import { evaluateAcls, operationsByResource } from '../../admin/access/acl-verdicts.ts'
 import { fetchAuthorizerSettings } from '../../admin/access/authorizer-settings.ts'
@@ -59,31 +51,12 @@ export const accessHandlers = ({ clusters, host, monitors }: Workbench): Handler
       operations: operationsByResource,
     }
   },
-  async 'access.changeRules'({ connection, ...changes }, { signal }) {
-    await changeAcls(clusters.client(connection), changes, { signal })
-    // The app caches which of its requests were denied. With the new ACLs, they may be allowed.
-    monitors.forgetDenials()
-    return null
-  },
   async 'access.forgetRefusals'() {
     monitors.forgetDenials()
     return null
   },
   'access.evaluate': async request => evaluateAcls(request),
-  async 'access.setPassword'({ connection, password, user }, { signal }) {
-    await setPassword(clusters.client(connection), { password, user }, { signal })
-    await updateClientFiles(host, connection, { name: user, password })
-    return null
-  },
-  async 'access.removeUser'({ connection, user }, { signal }) {
-    await removeUser(clusters.client(connection), user, { signal })
-    return null
-  },
   'access.quotas': ({ connection }, { signal }) => listQuotas(clusters.client(connection), { signal }),
-  async 'access.setQuota'({ connection, ...quota }, { signal }) {
-    await setQuota(clusters.client(connection), quota, { signal })
-    return null
-  },
 })
 
 /** The local cluster generates client config files with the passwords of two users. `secure` writes them again. */

@@ -5,21 +5,13 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import type { ShowRequest } from '../../sampling/polling/on-screen.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
-import { snapshotThenUpdates } from '../../base/scheduling/watch.ts'
 import { fetchClusterFeatures } from '../../admin/cluster/features.ts'
 import { fetchClusterOverview } from '../../admin/cluster/overview.ts'
 import { securedTarget } from '../../admin/brokers/secured-clients.ts'
 import { clientSnippets } from '../../local-cluster/snippets/client-snippets.ts'
-import { addPartitions, createTopic, dropTopics, emptyTopic, planLayout } from '../../admin/topics/change-topics.ts'
-import {
-  cancelReassignment,
-  electPreferred,
-  planReassignment,
-  reassign,
-  watchReassignments,
-} from '../../admin/topics/reassignments.ts'
-import { listTopicSummaries, watchTopics } from '../../admin/topics/list-topics.ts'
-import { alterTopicConfig } from '../../admin/topics/alter-topic-config.ts'
+import { createTopic, planLayout } from '../../admin/topics/change-topics.ts'
+import { electPreferred, planReassignment, watchReassignments } from '../../admin/topics/reassignments.ts'
+import { watchTopics } from '../../admin/topics/list-topics.ts'
 import { configDefinitions, readTopicConfig } from '../../admin/topics/topic-config.ts'
 import { fetchTopicDetail } from '../../admin/topics/topic-detail.ts'
 import {
@@ -28,8 +20,6 @@ import {
   listTopicConsumers,
   selectConsumers,
 } from '../../admin/topics/topic-consumers.ts'
-import { checkConsumers } from '../../admin/topics/check-consumers.ts'
-import { TopicLagIndex } from '../../admin/topics/topic-lag-index.ts'
 import { watchTopicConsumers, watchTopicLags } from '../../admin/topics/watch-consumers.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
 import type { TopicReplication } from '../../contract/views/topics.ts'
@@ -74,10 +64,6 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
     // Streams how long the brokers are throttling the app's own requests because of a quota.
     'cluster.quotaWait': ({ connection }, { signal }) => clusters.quotaWaits.watch(connections.get(connection).id, signal),
     'cluster.rates': ({ connection }, { signal }) => watchUntilClosed(monitors.of(connection), signal, watchClusterRates),
-    'cluster.events': ({ connection }, { signal }) =>
-      watchUntilClosed(monitors.of(connection), signal, (monitor, streamSignal) =>
-        snapshotThenUpdates(monitor.sampler.events, streamSignal),
-      ),
     ...topicHandlers(workbench),
     ...consumerHandlers(workbench),
   }
@@ -99,14 +85,10 @@ function showListed({ sampler }: ConnectionMonitor, names: ShowRequest): null {
 }
 
 /** The operations about the groups that consume topics. All other `topics.*` operations are about the topics themselves. */
-type ConsumerOperation = `topics.${'lags' | 'watchLags' | 'consumers' | 'watchConsumers' | 'checkConsumers'}`
+type ConsumerOperation = `topics.${'watchLags' | 'consumers' | 'watchConsumers'}`
 
-function topicHandlers({ clusters, monitors, nowMs, throttles }: Workbench): Omit<HandlersOf<'topics'>, ConsumerOperation> {
+function topicHandlers({ clusters, monitors, nowMs }: Workbench): Omit<HandlersOf<'topics'>, ConsumerOperation> {
   return {
-    async 'topics.list'({ connection, includeInternal }, { signal }) {
-      const list = await listTopicSummaries(monitors.of(connection), { includeInternal, signal })
-      return { asOfMs: nowMs(), ...list }
-    },
     'topics.names': async ({ connection }, { signal }) => await fetchTopicNames(clusters.client(connection), signal),
     'topics.metadata': ({ connection }, { signal }) => fetchTopicReplication(clusters.client(connection), signal),
     'topics.watch'({ connection, onlyChanges }, { signal }) {
@@ -125,21 +107,10 @@ function topicHandlers({ clusters, monitors, nowMs, throttles }: Workbench): Omi
       request.validateOnly
         ? createTopic(clusters.client(request.connection), request, signal)
         : changeTopicsAndPoll(monitors.of(request.connection), [request.topic], client => createTopic(client, request, signal)),
-    'topics.delete': ({ connection, topics }, { signal }) =>
-      changeTopicsAndPoll(monitors.of(connection), topics, client => dropTopics(client, topics, signal)),
-    'topics.addPartitions': (request, { signal }) =>
-      changeTopicsAndPoll(monitors.of(request.connection), [request.topic], client => addPartitions(client, request, signal)),
-    'topics.empty': ({ connection, topic }, { signal }) =>
-      changeTopicsAndPoll(monitors.of(connection), [topic], client => emptyTopic(client, topic, signal)),
     'topics.config': ({ connection, topic }, { signal }) => readTopicConfig(clusters.client(connection), topic, signal),
-    'topics.alterConfig': (request, { signal }) => alterTopicConfig(clusters.client(request.connection), request, signal),
     'topics.configDefinitions': () => Promise.resolve(configDefinitions()),
     'topics.electLeaders': (request, { signal }) => electPreferred(clusters.client(request.connection), request, signal),
     'topics.planReassignment': (request, { signal }) => planReassignment(clusters.client(request.connection), request, signal),
-    // `throttles` keeps track of the replication throttle that a reassignment sets, and removes it afterwards.
-    'topics.reassign': (request, { signal }) => reassign(clusters.client(request.connection), request, throttles, signal),
-    'topics.cancelReassignment': (request, { signal }) =>
-      cancelReassignment(clusters.client(request.connection), request, signal),
     'topics.reassignments': ({ connection }, { signal }) => watchReassignments(clusters.client(connection), signal),
   }
 }
@@ -170,14 +141,6 @@ async function fetchTopicNames(client: KafkaClient, signal: AbortSignal): Promis
  */
 function consumerHandlers({ monitors }: Workbench): Pick<Handlers, ConsumerOperation> {
   return {
-    async 'topics.lags'({ connection }) {
-      const { sampler, client } = monitors.of(connection)
-      await sampler.untilRead(allGroupsTimeoutMs)
-      const sampleInfo = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
-      // `update` returns the topics whose lag has changed, which for a new index are all of them.
-      const { changed: topicLags } = await new TopicLagIndex().update(selectConsumers(sampler), createTimeSlicer(client.env))
-      return { ...sampleInfo, topics: topicLags, rates: sampler.topicRates() }
-    },
     'topics.watchLags': ({ connection }, { signal }) =>
       watchUntilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
         watchTopicLags(sampler, client.env, streamSignal),
@@ -195,7 +158,6 @@ function consumerHandlers({ monitors }: Workbench): Pick<Handlers, ConsumerOpera
       watchUntilClosed(monitors.of(connection), signal, ({ sampler, client }, streamSignal) =>
         watchTopicConsumers(sampler, topic, client.env, streamSignal),
       ),
-    'topics.checkConsumers': ({ connection, topics }, { signal }) => checkConsumers(monitors.of(connection), topics, signal),
   }
 }
 

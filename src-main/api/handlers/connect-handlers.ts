@@ -3,18 +3,13 @@ import { refused } from '../../base/failures.ts'
 import {
   checkConnector,
   controlConnector,
-  offsetsChange,
-  offsetsPath,
   readOffsets,
-  saveConnector,
   sendChange,
-  sendOffsetsChange,
   taskRestart,
-  type ConnectorChange,
 } from '../../connections/kafka-connect/change-connectors.ts'
 import { connectAddress, connectClient, orConnectFailure } from '../../connections/kafka-connect/connect-client.ts'
 import { listPlugins } from '../../connections/kafka-connect/plugins.ts'
-import { connectorDetail, connectorPath, listConnectors } from '../../connections/kafka-connect/read-connectors.ts'
+import { connectorDetail, listConnectors } from '../../connections/kafka-connect/read-connectors.ts'
 import { cachedRegistries } from '../../connections/registry/cached-registries.ts'
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
@@ -43,11 +38,6 @@ export function requireConnectClient(workbench: Workbench, connection: string) {
 export function connectHandlers(workbench: Workbench): HandlersOf<'connect'> {
   const clients = getClients(workbench)
   const requireClient = (connection: string) => requireConnectClient(workbench, connection)
-  // `description` completes the error message "cannot …" if the request fails.
-  const send = (connection: string, description: string, change: ConnectorChange, signal: AbortSignal) =>
-    orConnectFailure(description, () => sendChange(requireClient(connection), change, signal))
-  const sendOffsets = (connection: string, description: string, change: ConnectorChange, signal: AbortSignal) =>
-    orConnectFailure(description, () => sendOffsetsChange(requireClient(connection), change, signal))
   return {
     async 'connect.list'({ connection }, { signal }) {
       const found = clients.find(connection)
@@ -59,21 +49,14 @@ export function connectHandlers(workbench: Workbench): HandlersOf<'connect'> {
     'connect.connector': ({ connection, connector }, { signal }) =>
       orConnectFailure(`read ${connector}`, () => connectorDetail(requireClient(connection), connector, signal)),
     'connect.validate': async (request, { signal }) => await checkConnector(requireClient(request.connection), request, signal),
-    'connect.save': async (request, { signal }) => await saveConnector(requireClient(request.connection), request, signal),
     // In an error message, the action `restart-failed` is just called "restart".
     'connect.control': (request, { signal }) =>
       orConnectFailure(`${request.action.replace('-failed', '')} ${request.connector}`, () =>
         controlConnector(requireClient(request.connection), request, signal),
       ),
     'connect.restartTask': ({ connection, connector, task }, { signal }) =>
-      send(connection, `restart task ${task}`, taskRestart(connector, task), signal),
-    'connect.delete': ({ connection, connector }, { signal }) =>
-      send(connection, `delete ${connector}`, { method: 'DELETE', path: connectorPath(connector) }, signal),
+      orConnectFailure(`restart task ${task}`, () => sendChange(requireClient(connection), taskRestart(connector, task), signal)),
     'connect.offsets': ({ connection, connector }, { signal }) =>
       orConnectFailure(`read the offsets of ${connector}`, () => readOffsets(requireClient(connection), connector, signal)),
-    'connect.alterOffsets': async (request, { signal }) =>
-      await sendOffsets(request.connection, `change the offsets of ${request.connector}`, offsetsChange(request), signal),
-    'connect.resetOffsets': ({ connection, connector }, { signal }) =>
-      sendOffsets(connection, `reset the offsets of ${connector}`, { method: 'DELETE', path: offsetsPath(connector) }, signal),
   }
 }

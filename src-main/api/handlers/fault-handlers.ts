@@ -57,7 +57,7 @@ async function previewFault(given: unknown, faults: Faults | undefined): Promise
   }
 }
 
-export function asBadInput(error: unknown): never {
+function asBadInput(error: unknown): never {
   throw error instanceof FaultRefused ? badInput(error.message) : error
 }
 

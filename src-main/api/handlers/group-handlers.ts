@@ -3,9 +3,9 @@
 // `sampler.show` marks a group as being on screen, which makes the next poll include it.
 // A very large group can be *abridged*: it then lists only the partitions with the highest lag.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
-import { applyReset, deleteGroup, deleteOffsets, planReset } from '../../admin/groups/resets.ts'
+import { planReset } from '../../admin/groups/resets.ts'
 import { withConnection } from '../../base/with-send.ts'
-import { fetchGroupDetail, changeGroupSetting, fetchGroupSettings, type GroupSources } from '../../admin/groups/group-views.ts'
+import { fetchGroupDetail, fetchGroupSettings, type GroupSources } from '../../admin/groups/group-views.ts'
 import { fetchTopology } from '../../admin/groups/topology/fetch-topology.ts'
 import { isStreamsApplication } from '../../admin/groups/topology/inferred-topology.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
@@ -16,11 +16,11 @@ import type { ResetPlan } from '../../contract/views/resets.ts'
 import type { StreamsTopology } from '../../contract/views/topology.ts'
 import { observeStreamsApplication } from '../../monitoring/applications/streams-threads.ts'
 import { abridgeDetail, abridgeLagItems } from '../../monitoring/abridged-group.ts'
-import { listGroupSummaries, watchGroups } from '../../monitoring/group-list.ts'
+import { watchGroups } from '../../monitoring/group-list.ts'
 import { describeLargeGroup } from '../../monitoring/large-group.ts'
 import { waitForFirstSample } from '../../sampling/groups/first-sample.ts'
 import { loadPastOffsets } from '../../sampling/past-lag/commits/commit-log.ts'
-import { announceReset, checkStandaloneCommits } from '../../monitoring/standalone-commits.ts'
+import { checkStandaloneCommits } from '../../monitoring/standalone-commits.ts'
 import { watchRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { findOfflineCoordinators } from '../../sampling/groups/offline-coordinators.ts'
@@ -28,18 +28,12 @@ import type { Workbench } from '../workbench.ts'
 import { isListUnchanged, skipUnchanged } from './skip-unchanged.ts'
 import { getDiagnoses } from './finding-handlers.ts'
 import { lagHandlers } from './lag-handlers.ts'
-import { pollGroupSoon } from './poll-after-change.ts'
 import { getProxies } from './proxy-handlers.ts'
 
 /** Handlers for consumer groups, their lag and their offsets. Reading joins no group and commits nothing. */
 export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
   const { clusters, monitors, nowMs, timelines } = workbench
-  const getListSources = (connection: string) => ({
-    monitor: monitors.of(connection),
-    findings: getDiagnoses(workbench)(connection),
-  })
   return {
-    'groups.list': async ({ connection }) => await listGroupSummaries(getListSources(connection)),
     async 'groups.states'({ connection, checksCoordinators }, { signal }) {
       const client = clusters.client(connection)
       const { groups, silentBrokers } = await listGroups(client, { signal })
@@ -52,7 +46,7 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
       }
     },
     'groups.watch'({ connection, onlyChanges }, { signal }) {
-      const parts = watchGroups(getListSources(connection), signal)
+      const parts = watchGroups({ monitor: monitors.of(connection), findings: getDiagnoses(workbench)(connection) }, signal)
       return onlyChanges === true ? skipUnchanged(parts, isListUnchanged) : parts
     },
     async 'groups.detail'(request, { signal }) {
@@ -71,21 +65,6 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
     ...shareGroupHandlers(workbench),
     ...lagHandlers(workbench),
     'groups.planReset': (request, { signal }) => previewReset(workbench, request, signal),
-    async 'groups.applyReset'(request, { signal }) {
-      const monitor = monitors.find(request.connection)
-      const announce = () => {
-        if (monitor !== undefined) announceReset(monitor, request.group, request.moves)
-      }
-      const result = await applyReset(clusters.client(request.connection), request, { signal, announce })
-      pollGroupSoon(monitor, request.group)
-      return result
-    },
-    'groups.delete': ({ connection, group }, { signal }) =>
-      deleteGroup(clusters.client(connection), group, signal).finally(() => pollGroupSoon(monitors.find(connection), group)),
-    'groups.deleteOffsets': (request, { signal }) =>
-      deleteOffsets(clusters.client(request.connection), request, signal).finally(() =>
-        pollGroupSoon(monitors.find(request.connection), request.group),
-      ),
     'groups.rebalances': ({ connection, group }, { signal }) =>
       watchRebalances(monitors.of(connection).sampler, timelines.of(connection), group, signal),
     'groups.lag'({ connection, group, isAbridged }, { signal }) {
@@ -160,11 +139,7 @@ async function readDetail(
   return isAbridged && hasTooManyPartitions ? abridgeDetail(detail) : detail
 }
 
-function shareGroupHandlers({
-  clusters,
-  hostOf,
-  nowMs,
-}: Workbench): Pick<Handlers, 'groups.inFlight' | 'groups.settings' | 'groups.changeSetting'> {
+function shareGroupHandlers({ clusters, hostOf, nowMs }: Workbench): Pick<Handlers, 'groups.inFlight' | 'groups.settings'> {
   return {
     // The records that members have acquired but not yet acknowledged. Only brokers that run in this app can report them.
     async 'groups.inFlight'({ connection, group }) {
@@ -173,6 +148,5 @@ function shareGroupHandlers({
       return { partitions: await host.traffic.inFlight({ groupId: group }), asOfMs: nowMs() }
     },
     'groups.settings': ({ connection, group }, { signal }) => fetchGroupSettings(clusters.client(connection), group, signal),
-    'groups.changeSetting': (request, { signal }) => changeGroupSetting(clusters.client(request.connection), request, signal),
   }
 }

@@ -2,18 +2,17 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { limitPartitions } from '../../shared/lag-partitions.ts'
 import { listFetchLags } from '../../monitoring/applications/fetch-lags.ts'
-import { loadAccount, loadPastLag, loadWaitingRecords, watchPastLag } from '../../sampling/past-lag/past-lag.ts'
+import { loadAccount, loadWaitingRecords, watchPastLag } from '../../sampling/past-lag/past-lag.ts'
 import { rebuildHistory } from '../../sampling/past-lag/rebuild-history.ts'
 import type { Workbench } from '../workbench.ts'
 
-type LagCall =
-  `groups.${'lagLines' | 'fetchLags' | 'stands' | 'lagHistory' | 'watchPastLag' | 'pastLag' | 'account' | 'rebuildHistory' | 'waitingAt'}`
+type LagCall = `groups.${'lagLines' | 'fetchLags' | 'lagHistory' | 'watchPastLag' | 'account' | 'rebuildHistory' | 'waitingAt'}`
 
 const firstPollTimeoutMs = 5_000
 
 /**
  * Handlers for lag over time. Each connection has a `sampler`, which polls the cluster and keeps the last 15 minutes in memory, and a
- * `lagStore`, which has the history on disk. A call reads from the disk only if it has a time range, or asks for stalls.
+ * `lagStore`, which has the history on disk. A call reads from the disk only if it has a time range.
  */
 export function lagHandlers({ clusters, host, monitors, nowMs }: Workbench): Pick<Handlers, LagCall> {
   return {
@@ -31,8 +30,6 @@ export function lagHandlers({ clusters, host, monitors, nowMs }: Workbench): Pic
       if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
       return listFetchLags(await host.traffic.activity('recent'), sampler.now.value.groups, sampler.currentEnd)
     },
-    // The periods in which a group was stuck at one record.
-    'groups.stands': ({ connection, group, ...range }) => monitors.of(connection).lagStore.stalls(group, range),
     async 'groups.lagHistory'({ connection, group, fromMs, toMs }) {
       const { sampler, lagStore } = monitors.of(connection)
       if (fromMs !== null || toMs !== null) return await lagStore.read(group, { fromMs: fromMs ?? 0, toMs: toMs ?? nowMs() })
@@ -40,7 +37,6 @@ export function lagHandlers({ clusters, host, monitors, nowMs }: Workbench): Pic
       return limitPartitions(sampler.group(group)?.history ?? { group, partitions: [], samples: [], restartsAtMs: [] })
     },
     'groups.watchPastLag': (request, { signal }) => watchPastLag(monitors.of(request.connection), request, signal),
-    'groups.pastLag': (request, { signal }) => loadPastLag(monitors.of(request.connection), request, signal),
     'groups.account': (request, { signal }) => loadAccount(monitors.of(request.connection), request, signal),
     'groups.rebuildHistory': ({ connection, ...request }, { signal }) =>
       rebuildHistory(clusters.client(connection), request, signal),

@@ -3,24 +3,18 @@
 // `host()` returns the object that runs the brokers, and its `shape` is their configuration. `runExclusively` allows one change at a time.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
-import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import type { LocalSecurity } from '../../contract/views/local-cluster.ts'
-import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { securedBootstrapOf, type ClusterShape } from '../../local-cluster/cluster-shape.ts'
-import { findSecurityFault } from '../../../broker-core/traffic/faults/fault-list.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
-import { validateSecurityFault } from '../../chaos/faults/cluster-faults.ts'
-import { toSecurityFault, toLocalPermissions } from '../../admin/brokers/permissions.ts'
+import { toLocalPermissions } from '../../admin/brokers/permissions.ts'
 import { securedExample, withoutPassword } from '../../admin/brokers/secured-clients.ts'
-import { asBadInput } from './fault-handlers.ts'
 import type { ApiContext } from '../workbench.ts'
 
 type SecurityHandlers = Pick<
   Handlers,
-  | `local.${'security' | 'secure' | 'closePlain' | 'rehearse' | 'clientSettings' | 'permissions' | 'learnPermissions'}`
+  | `local.${'security' | 'secure' | 'closePlain' | 'clientSettings' | 'permissions' | 'learnPermissions'}`
   | `local.${'open' | 'close'}ToContainers`
 >
 
@@ -50,13 +44,6 @@ export function localClusterSecurityHandlers(context: ApiContext): SecurityHandl
       await runExclusively('the listener for containers is being closed', () => host().containers.close())
       return null
     },
-    // Injects a security fault (`mishap`), such as an expired certificate. With null, it ends the active one.
-    'local.rehearse': ({ mishap }) =>
-      runExclusively('a fault is being prepared', async () => {
-        requireSecurity()
-        await replaceSecurityFault(host(), mishap && { ...toSecurityFault(mishap), for: '1h' }).catch(asBadInput)
-        return null
-      }),
     // Returns the settings with which a client library connects. Java and librdkafka have ready-made files in the client folder.
     async 'local.clientSettings'({ client, user, hidesPassword }) {
       const { clientFolder } = requireSecurity()
@@ -83,13 +70,6 @@ async function readPermissions({ requireHost: host, workbench }: ApiContext, lea
     injected: host().injectedFault(),
     isOwnClientId: (await workbench()).clusters.isOwnClientId,
   })
-}
-
-/** If the new fault is rejected, the old one stays active. Both change in one step, so that no client can connect in between. */
-async function replaceSecurityFault({ faults, shape }: ClusterHost, next: Fault | null): Promise<void> {
-  if (next !== null) validateSecurityFault(validateFault(next).fault, shape.security)
-  const old = findSecurityFault(faults)
-  await Promise.all([old && faults.remove(old.id), next && faults.add(next)])
 }
 
 function throwNotSecured(): never {

@@ -24,9 +24,9 @@ export async function changeTopicsAndPoll<T>(
   return result
 }
 
-export function pollGroupSoon(monitor: ConnectionMonitor | undefined, group: string): void {
-  monitor?.sampler.show({ groups: [group] })
-  monitor?.sampler.sampleNow()
+export function pollGroupSoon({ sampler }: ConnectionMonitor, group: string): void {
+  sampler.show({ groups: [group] })
+  sampler.sampleNow()
 }
 
 const recheckDelaysMs = [1_000, 3_000, 10_000]

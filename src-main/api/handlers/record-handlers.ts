@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto'
 import type { HandlersOf, Handlers } from '../../base/calls/handlers.ts'
 import { locateRecord } from '../../records/messages/record-location.ts'
-import { findKeyPartition } from '../../records/produce/produce-one.ts'
 import type { Workbench } from '../workbench.ts'
 import { getWorkerPool } from '../worker-pool.ts'
 import { replicaFiles } from '../../records/messages/replica-files.ts'
@@ -11,12 +10,8 @@ import { searchHandlers } from './search-handlers.ts'
 import { notFound } from '../../base/failures.ts'
 import { seededRandom } from '../../base/random.ts'
 import { previewTemplate } from '../../records/produce/template.ts'
-import { limitConcurrency, toWriteError, type DedicatedWorkers } from '../workers/dedicated-worker.ts'
+import { limitConcurrency, toWriteError } from '../workers/dedicated-worker.ts'
 import type { WorkerPort } from '../workers/worker-link.ts'
-import type { ParsedOf } from '../../contract/contract.ts'
-import type { TracedRecord, TraceItem } from '../../contract/views/search.ts'
-import type { Clusters } from '../../connections/clusters.ts'
-import { listTopicsInSet } from '../../records/topic-set/list-topics.ts'
 
 /** A template for many records can take its data from the lines of a `file`. A single record has none. */
 const withoutInputFile = { file: null }
@@ -27,7 +22,7 @@ const withoutInputFile = { file: null }
  */
 export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'topicSet' | 'transfer' | 'masking' | 'trace'> {
   const { clusters } = workbench
-  const { sharedWorker, dedicatedWorkers, forwardToSharedWorker, resolvePath } = getWorkerPool(workbench)
+  const { sharedWorker, forwardToSharedWorker, resolvePath } = getWorkerPool(workbench)
   const findReplicaFiles = replicaFiles(workbench.host, workbench.open)
   const search = searchHandlers(workbench)
   const scanRecords = search['records.scan']
@@ -54,7 +49,6 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'to
     ...search,
     ...recordHistoryHandlers(workbench, scanRecords),
     ...downstreamHandlers(workbench, scanRecords),
-    ...traceHandlers(clusters, dedicatedWorkers),
     'records.location': (request, { signal }) =>
       locateRecord(clusters.client(request.connection), request, { files: findReplicaFiles(request.connection), signal }),
     async 'records.produce'(request, context) {
@@ -67,51 +61,8 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'to
     },
     'records.checkWrite': async (request, context) =>
       await sharedWorker.call('records.checkWrite', { ...request, file: request.file && resolvePath(request.file) }, context),
-    'records.partitionOfKey': (request, { signal }) => findKeyPartition(clusters.client(request.connection), request, signal),
   }
 }
-
-const tracesMax = 4
-
-/** A trace searches many topics for related records. Each trace has its own worker process. */
-function traceHandlers(clusters: Clusters, dedicatedWorkers: DedicatedWorkers): Pick<Handlers, 'trace.follow'> {
-  const acquireSlot = limitConcurrency(tracesMax, `${tracesMax} searches across topics are already running`)
-  return {
-    async *'trace.follow'(request, { signal }) {
-      const releaseSlot = acquireSlot()
-      try {
-        const topics = request.topics ?? (await listTopicsInSet(clusters.client(request.connection), { kind: 'all' }, signal))
-        yield { kind: 'started', topics: topics.length }
-        yield* streamTrace({ ...request, topics }, dedicatedWorkers, signal)
-      } finally {
-        releaseSlot()
-      }
-    },
-  }
-}
-
-/** If the worker has to be replaced, for example after a crash, `stream` calls `getRemainingRequest` for the new one. */
-async function* streamTrace(
-  request: ParsedOf<'trace.follow'>,
-  dedicatedWorkers: DedicatedWorkers,
-  signal: AbortSignal,
-): AsyncGenerator<TraceItem, void> {
-  const remainingTopics = new Set(request.topics)
-  const getRemainingRequest = () => ({ ...request, topics: [...remainingTopics] })
-  const sent = new Set<string>()
-  for await (const item of dedicatedWorkers.stream('trace.follow', getRemainingRequest, { signal })) {
-    // A `read` item means that the topic has been searched.
-    if (item.kind === 'read') remainingTopics.delete(item.topic)
-    if (item.kind !== 'found') yield item
-    else {
-      const records = item.records.filter(it => !sent.has(formatPosition(it)))
-      for (const record of records) sent.add(formatPosition(record))
-      if (records.length > 0) yield { kind: 'found', records }
-    }
-  }
-}
-
-const formatPosition = ({ topic, row }: TracedRecord): string => `${topic} ${row.partition} ${row.offset}`
 
 type ProduceHandlers = Pick<Handlers, 'records.produceMany' | 'records.endProduce' | 'records.previewTemplate'>
 

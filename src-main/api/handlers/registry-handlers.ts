@@ -2,7 +2,7 @@ import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { registrySubjects } from '../../connections/registry/registry-schemas.ts'
-import { deleteSchemas, findRegisteredVersion, registerSchema, setLevel } from '../../connections/registry/changes.ts'
+import { findRegisteredVersion, registerSchema } from '../../connections/registry/changes.ts'
 import { orFailure } from '../../connections/registry/client.ts'
 import {
   fetchLatestVersion,
@@ -66,14 +66,6 @@ export function registryHandlers(workbench: Workbench): HandlersOf<'registry'> {
     },
     'registry.register': (request, { signal }) =>
       orFailure('register the schema', () => registerSchema(getClient(request.connection), request, signal)),
-    async 'registry.setLevel'(request, { signal }) {
-      await orFailure('set the compatibility', () => setLevel(getClient(request.connection), request, signal))
-      return null
-    },
-    async 'registry.delete'(request, { signal }) {
-      await orFailure(`delete ${request.subject}`, () => deleteSchemas(getClient(request.connection), request, signal))
-      return null
-    },
   }
 }
 

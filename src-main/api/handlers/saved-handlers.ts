@@ -12,7 +12,6 @@ export function savedHandlers({ dataDirectory, settings, project }: Workbench): 
   return {
     'saved.watch': (_input, { signal }) => file.watch(signal),
     'saved.changeRecord': change => file.change({ list: 'records', ...change }).then(() => null),
-    'saved.changeView': change => file.change({ list: 'views', ...change, keepsListSettings: true }).then(() => null),
     'saved.changeAnyView': change => file.change({ list: 'views', ...change }).then(() => null),
     'saved.changeSearch': ({ inDefaultFile, ...change }) =>
       file.change({ list: 'searches', ...change }, inDefaultFile).then(() => null),

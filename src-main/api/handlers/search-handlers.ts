@@ -22,7 +22,6 @@ import {
 import { WorkerLost } from '../workers/worker-watch.ts'
 import { createResumableScan, createDoneItem } from '../../records/search/resumable-streams.ts'
 import { createResumableSetTail } from '../../shared/resumable-tail.ts'
-import { tailOneTopic } from '../../records/topic-set/tail-one-topic.ts'
 import { computeHistogram, createHistogramCache } from '../../records/search/histogram.ts'
 import type { CacheOwner } from '../../records/reading/cache/scan-cache.ts'
 import { countNewRecords } from '../../records/search/new-records.ts'
@@ -35,7 +34,7 @@ import { computeSetHistogram } from '../../records/topic-set/set-histogram.ts'
 
 type RecordSearchHandlers = Pick<
   Handlers,
-  `records.${'scan' | 'browse' | 'countNew' | 'cacheScans' | 'stats' | 'compare' | 'testFilter' | 'tail' | 'histogram'}`
+  `records.${'scan' | 'browse' | 'countNew' | 'cacheScans' | 'stats' | 'compare' | 'histogram'}`
 > &
   HandlersOf<'topicSet'>
 
@@ -92,10 +91,6 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
     'topicSet.export': createExportHandler('topicSet.export', workbench, acquireJobSlot),
     'records.compare': (request, { signal }) =>
       streamWithinLimit(acquireJobSlot, () => workers.stream('records.compare', () => request, { signal, ...oneItemAtATime })),
-    async 'records.testFilter'(request, { signal }) {
-      validateFilter(request.filter)
-      return await callWithinLimit(acquireJobSlot, () => workers.call('records.testFilter', request, signal))
-    },
     async *'topicSet.tail'(request, { signal }) {
       openTails.add(request)
       try {
@@ -104,8 +99,6 @@ function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot)
         openTails.delete(request)
       }
     },
-    'records.tail': (request, { signal }) =>
-      streamWithinLimit(acquireTailSlot, () => tailOneTopic(request, setRequest => streamSetTail(workers, setRequest, signal))),
     async 'records.histogram'(request, { signal }) {
       const { topicDetails, histogramClient } = monitors.of(request.connection)
       // The histogram may come across a transaction marker. Markers take up offsets, so the topic's record count is then only an upper

@@ -12,11 +12,11 @@ import type { Workbench } from '../workbench.ts'
 import { getDiagnoses } from './finding-handlers.ts'
 
 /** A watch needs only the position of a match. */
-const tailOptions = { fields: [], batchFacts: false, rowsPerSecondMax: 1, burstRowsMax: 0, from: null }
+const tailOptions = { fields: [], batchFacts: false, rowsPerSecondMax: 1, burstRowsMax: 0, isInSet: false, muted: [], from: null }
 
 export function watchHandlers(
   workbench: Workbench,
-  loadRecordHandlers: () => Promise<HandlersOf<'records'>>,
+  loadRecordHandlers: () => Promise<HandlersOf<'topicSet'>>,
 ): HandlersOf<'watches'> {
   const { clock, timers, connections, monitors, showNotification } = workbench
   const getFindings = getDiagnoses(workbench)
@@ -32,9 +32,11 @@ export function watchHandlers(
       hasTopic: topic => getSample().cluster.topics.has(topic),
       diagnose: () => getFindings(connection).now(),
       diagnoseGroup: group => getFindings(connection).ofGroup(group),
-      async *tail({ kind: _kind, ...request }) {
+      async *tail({ kind: _kind, topic, keyDecoder, valueDecoder, ...request }) {
         const handlers = await loadRecordHandlers()
-        yield* handlers['records.tail']({ ...request, ...tailOptions, connection }, createContext('watches', signal))
+        const topics = { kind: 'names', names: [topic] } as const
+        const input = { ...request, ...tailOptions, connection, topics, decoders: [{ topic, keyDecoder, valueDecoder }] }
+        yield* handlers['topicSet.tail'](input, createContext('watches', signal))
       },
     }
   }

@@ -22,5 +22,5 @@ export const configPlanners = {
     return planTopicConfig(change, { ...sources, forecastNextCheck })
   },
   'groups.changeSetting': ({ clusters }, connection, change, signal) =>
-    planGroupConfig(clusters.client(connection), { connection, ...change }, signal),
+    planGroupConfig(clusters.client(connection), change, signal),
 } satisfies Partial<Planners>

@@ -5,7 +5,6 @@
 // - `streamEmitted` turns the job's `emit` calls into a stream. If the caller reads slowly, its last argument merges the unread items.
 import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
-import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { BrowseItem } from '../../contract/views/browse.ts'
 import type { ComparisonItem } from '../../contract/views/comparison.ts'
@@ -15,12 +14,9 @@ import { emitPrintedRecords } from '../../records/browse/emit-records.ts'
 import { streamLines } from '../../transfer/browse/stream-lines.ts'
 import { compareTopics } from '../../records/compare/compare-topics.ts'
 import { createKeyTables } from '../../records/keys/serve-keys.ts'
-import { readIntactRecord } from '../../records/reading/one-record.ts'
-import { hasPoisonTerm, recordFilter } from '../../records/search/filters/record-filter.ts'
 import { scan, scanTopicSet } from '../../records/search/scan-loop.ts'
 import { tailTopicSet } from '../../records/topic-set/tail-topic-set.ts'
 import { computeStats, computeTopicSetStats } from '../../records/stats/compute-stats.ts'
-import { traceTopics } from '../../records/trace/trace-topics.ts'
 import {
   createSetDecodings,
   createRequestDecoding,
@@ -91,7 +87,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
         const source = { client, request, threads, createDecoding: createSetDecodings(context, request.decoders, schemas) }
         return streamEmitted(
           signal,
-          async (emit, runSignal) => void (await scanTopicSet({ ...source, signal: runSignal, emit })),
+          (emit, runSignal) => scanTopicSet({ ...source, signal: runSignal, emit }),
           dropOutdatedProgress,
         )
       }),
@@ -107,27 +103,10 @@ export const searchWorkerCalls = (context: WorkerContext) => {
       }),
     'topicSet.stats': (request, { signal }) => runTopicSetStats(context, request, signal),
     'records.compare': (request, { signal }) => runComparison(context, request, signal),
-    async 'records.testFilter'(request, { signal }) {
-      const { client, schemas } = await sources.open(request.connection)
-      const decoding = createRequestDecoding(context, request, schemas)
-      const filter = recordFilter(request.filter, decoding)
-      const { record } = await readIntactRecord(client, request, signal)
-      // `is:poison` compares a record with the topic's usual format, which must be known first.
-      if (hasPoisonTerm(request.filter)) await decoding.loadUsualFormats()
-      await decoding.prepare([record])
-      return runFilter(() => filter.matches(request.partition, record))
-    },
     'topicSet.tail': (request, { signal }) =>
       sources.run(request.connection, tailClientId, ({ client, schemas }) =>
         tailTopicSet({ client, request, signal, createDecoding: createSetDecodings(context, request.decoders, schemas) }),
       ),
-    'trace.follow': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, ({ client, schemas }) => {
-        const createDecoding = createSetDecodings(context, [], schemas)
-        return streamEmitted(signal, (emit, runSignal) =>
-          traceTopics({ client, request, createDecoding, signal: runSignal, emit }),
-        )
-      }),
     'keys.read': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
@@ -152,13 +131,3 @@ export const searchWorkerCalls = (context: WorkerContext) => {
 /** Returns the new item if it supersedes an unread progress report. Returns undefined to keep both items, so hits are never dropped. */
 const dropOutdatedProgress = (unreadItem: ScanItem, newItem: ScanItem): ScanItem | undefined =>
   unreadItem.kind === 'progress' && unreadItem.logEnds === undefined && newItem.kind !== 'hits' ? newItem : undefined
-
-/** Reports an error in the user's expression, or in decoding this record, as bad input. */
-function runFilter(matches: () => boolean): boolean {
-  try {
-    return matches()
-  } catch (error) {
-    // A JavaScript filter runs in a separate VM context, whose errors are not `instanceof Error` here.
-    throw badInput(`the filter failed on this record: ${String((error as { message?: unknown } | null)?.message ?? error)}`)
-  }
-}

@@ -26,7 +26,7 @@ interface NamedInput {
   readonly input: unknown
 }
 
-/** Applying a planned change counts as the call that its kind names. Other operations are returned as they are. */
+/** Applying a planned change counts as a write with the name of its kind. Other operations are returned as they are. */
 export function unwrapChange(operation: NamedInput): NamedInput {
   if (operation.name !== 'changes.apply') return operation
   const { connection, change } = operation.input as ParsedOf<'changes.apply'>

@@ -99,17 +99,6 @@ export function feed<T>(capacity: number): Feed<T> {
   }
 }
 
-/** Yields a snapshot of the retained items as one array, even if it is empty, and then each new item in its own array. */
-export async function* snapshotThenUpdates<T>(
-  source: Feed<T>,
-  signal: AbortSignal,
-  matches: (item: T) => boolean = () => true,
-): AsyncGenerator<readonly T[], void> {
-  const from = source.pushed
-  yield source.items.filter(matches)
-  for await (const item of source.read(signal, from)) if (matches(item)) yield [item]
-}
-
 function createNotifier(): { notify(): void; next(signal: AbortSignal): Promise<void> } {
   const waiters = new Set<() => void>()
   return {

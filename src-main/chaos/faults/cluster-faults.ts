@@ -218,7 +218,7 @@ export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus):
 const takesBrokerDown = ({ kill, stop }: Fault): boolean => (kill ?? stop) === true
 
 /** Throws FaultRefused unless a cluster with this security supports the fault. */
-export function validateSecurityFault(fault: Fault, security: ClusterShape['security']): void {
+function validateSecurityFault(fault: Fault, security: ClusterShape['security']): void {
   if (security === undefined)
     throw new FaultRefused('this cluster is not secured, so it has no certificate and no users: secure it first')
   if (fault.certificate !== undefined && security.listener.protocol !== 'SASL_SSL')

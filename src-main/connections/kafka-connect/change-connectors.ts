@@ -1,6 +1,7 @@
 // Creates, reconfigures and controls connectors, and reads and changes their offsets, through the REST API of a Kafka Connect worker.
 import { everyElement } from '../../contract/fields/field-path.ts'
 import { badInput } from '../../base/failures.ts'
+import type { ChangeOf } from '../../contract/calls/changes.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ConfigCheck, ConnectorOffset } from '../../contract/views/connect.ts'
 import { findExactValues, buildPathTree } from '../../formats/json/json-path.ts'
@@ -19,19 +20,6 @@ export interface ConnectorChange {
 export async function sendChange(client: HttpClient, { path, ...request }: ConnectorChange, signal: AbortSignal): Promise<null> {
   await client.request(path, { ...request, timeoutMs: slowRequestTimeoutMs, signal })
   return null
-}
-
-const externalOffsetsWarning =
-  'The offsets in Kafka Connect have changed. If this connector also keeps offsets in the other system, change them there too.'
-
-/** Returns a warning if the connector did not confirm the change. The worker reports that only in the text of its response. */
-export async function sendOffsetsChange(
-  client: HttpClient,
-  { path, ...request }: ConnectorChange,
-  signal: AbortSignal,
-): Promise<string | null> {
-  const response = await client.request(path, { ...request, timeoutMs: slowRequestTimeoutMs, signal })
-  return response.includes('manages offsets externally') ? externalOffsetsWarning : null
 }
 
 export const taskRestart = (connector: string, task: number): ConnectorChange => ({
@@ -57,7 +45,7 @@ export async function controlConnector(
   return null
 }
 
-type ConfigRequest = Omit<ParsedOf<'connect.save'>, 'connection'>
+type ConfigRequest = Omit<ParsedOf<'connect.validate'>, 'connection'>
 
 /** Trims a new connector's name. The worker would trim it too, but not the `name` in its config, and then reject the mismatch. */
 const normalizeName = ({ connector, isNew }: ConfigRequest): string => (isNew ? connector.trim() : connector)
@@ -127,7 +115,7 @@ export async function readOffsets(client: HttpClient, connector: string, signal:
 }
 
 /** Builds the body as text, so that 64-bit integers keep their digits. */
-export function offsetsChange({ connector, offsets }: Omit<ParsedOf<'connect.alterOffsets'>, 'connection'>): ConnectorChange {
+export function offsetsChange({ connector, offsets }: Omit<ChangeOf<'connect.alterOffsets'>, 'kind'>): ConnectorChange {
   const entries = offsets.map(
     ({ partition, offset }) =>
       `{"partition":${requireJsonObject('partition', partition)},"offset":${requireJsonObject('offset', offset ?? 'null')}}`,

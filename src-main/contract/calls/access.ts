@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { AccessView, QuotaView, TokenSecret, TokensView, UserVerdicts } from '../views/access.ts'
 import { call, noInput, onConnection } from './common.ts'
 
-export const userName = z.string().min(1).max(1_000)
+const userName = z.string().min(1).max(1_000)
 
 const principal = z
   .string()
@@ -20,7 +20,9 @@ const acl = z.object({
   pattern: z.enum(['LITERAL', 'PREFIXED']).default('LITERAL'),
 })
 
-const changeAcls = onConnection.extend({
+/** Adds ACLs, then removes others. Adding an existing ACL or removing a missing one has no effect. */
+const changeAcls = z.object({
+  kind: z.literal('access.changeRules'),
   add: z.array(acl).max(1_000).default([]),
   remove: z.array(acl).max(1_000).default([]),
 })
@@ -36,11 +38,13 @@ const evaluate = z.object({
   resources: z.array(z.object({ type: z.string(), name: z.string() })),
 })
 
-const setPassword = onConnection.extend({ user: userName, password: z.string().min(1).max(10_000) })
+/** Creates the user if there is none. The password leaves this machine only as a salted hash. */
+const setPassword = z.object({ kind: z.literal('access.setPassword'), user: userName, password: z.string().min(1).max(10_000) })
 
-const onUser = onConnection.extend({ user: userName })
+const removeUser = z.object({ kind: z.literal('access.removeUser'), user: userName })
 
-const setQuota = onConnection.extend({
+const setQuota = z.object({
+  kind: z.literal('access.setQuota'),
   /** A user, a client id, both, or an IP address. A null name is the default entity. */
   entity: z
     .array(z.object({ type: z.enum(['user', 'client-id', 'ip']), name: userName.nullable() }))
@@ -64,30 +68,17 @@ const onToken = onConnection.extend({ tokenId: z.string().min(1).max(1_000) })
 
 const renewToken = onToken.extend({ periodMs })
 
-export const permission = acl.pick({ principal: true, operation: true, resourceType: true, resource: true })
-
-export const accessChanges = [
-  changeAcls.omit({ connection: true }).extend({ kind: z.literal('access.changeRules') }),
-  setQuota.omit({ connection: true }).extend({ kind: z.literal('access.setQuota') }),
-  setPassword.omit({ connection: true }).extend({ kind: z.literal('access.setPassword') }),
-  onUser.omit({ connection: true }).extend({ kind: z.literal('access.removeUser') }),
-] as const
+export const accessChanges = [changeAcls, setQuota, setPassword, removeUser] as const
 
 export const accessCalls = {
   /** Users and ACLs. */
   'access.read': call<AccessView>()(onConnection, { writes: false }),
-  /** Adds ACLs, then removes others. Adding an existing ACL or removing a missing one has no effect. */
-  'access.changeRules': call<null>()(changeAcls, { writes: true }),
   /** Evaluates the ACLs for each user and resource as a broker would, without contacting a cluster. */
   'access.evaluate': call<readonly UserVerdicts[]>()(evaluate, { writes: false }),
   /** Requests that a cluster has denied are only retried after a backoff. This clears the backoff on all connections. */
   'access.forgetRefusals': call<null>()(noInput, { writes: false }),
-  /** Creates the user if there is none. The password leaves this machine only as a salted hash. */
-  'access.setPassword': call<null>()(setPassword, { writes: true }),
-  'access.removeUser': call<null>()(onUser, { writes: true }),
   /** Null if the cluster does not report quotas. */
   'access.quotas': call<readonly QuotaView[] | null>()(onConnection, { writes: false }),
-  'access.setQuota': call<null>()(setQuota, { writes: true }),
   /** The delegation tokens that the user of the connection may see, without their secrets. */
   'access.tokens': call<TokensView>()(onConnection, { writes: false }),
   'access.createToken': call<{ readonly tokenId: string }>()(createToken, { writes: true }),

@@ -8,7 +8,7 @@ import { registryChanges } from './registry.ts'
 import { configChanges } from './config-changes.ts'
 import { reassignmentChanges } from './topics.ts'
 
-/** An administrative change. Where a call makes the same change without a plan, `kind` is its name, and the fields are its input. */
+/** An administrative change. Undo files and the audit log store its `kind`. */
 export const changeSchema = z.discriminatedUnion('kind', [
   ...accessChanges,
   ...topicChanges,

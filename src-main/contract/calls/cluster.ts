@@ -3,7 +3,6 @@
 import { z } from 'zod'
 import type {
   ClientSnippet,
-  ClusterEvent,
   ClusterFeatures,
   ClusterOverview,
   ClusterStatus,
@@ -30,9 +29,6 @@ export const clusterCalls = {
   'cluster.quotaWait': stream<QuotaWait | null>()(onConnection, { writes: false }),
   /** The first item has the samples of the last 15 minutes, and each later item one new sample. */
   'cluster.rates': stream<readonly RateSample[]>()(onConnection, { writes: false }),
-
-  /** The first item has the latest events (at most 1,000), and each later item one new event. */
-  'cluster.events': stream<readonly ClusterEvent[]>()(onConnection, { writes: false }),
 
   // The sample shop is a built-in demo application that produces and consumes orders.
   'sampleShop.watch': stream<SampleShopView>()(onConnection, { writes: false }),

@@ -42,8 +42,6 @@ export const connectorOffsets = z
   .min(1)
   .max(10_000)
 
-const alterOffsets = onConnector.extend({ offsets: connectorOffsets })
-
 export const connectChanges = [
   connectorConfig.omit({ connection: true }).extend({
     kind: z.literal('connect.save'),
@@ -62,14 +60,8 @@ export const connectCalls = {
   'connect.connector': call<ConnectorDetail>()(onConnector, { writes: false }),
   /** Has the Connect worker validate the config. This runs the connector's own code, so it counts as a write. */
   'connect.validate': call<ConfigCheck>()(connectorConfig, { writes: true }),
-  /** Creates a connector, or replaces all its settings. */
-  'connect.save': call<null>()(connectorConfig, { writes: true }),
   /** Returns when the Connect worker has accepted the action. The state changes a moment later. */
   'connect.control': call<null>()(controlConnector, { writes: true }),
   'connect.restartTask': call<null>()(onTask, { writes: true }),
-  'connect.delete': call<null>()(onConnector, { writes: true }),
   'connect.offsets': call<readonly ConnectorOffset[]>()(onConnector, { writes: false }),
-  /** Altering and resetting need a stopped connector. Both return a warning if it may also store offsets outside of Kafka Connect. */
-  'connect.alterOffsets': call<string | null>()(alterOffsets, { writes: true }),
-  'connect.resetOffsets': call<string | null>()(onConnector, { writes: true }),
 } as const

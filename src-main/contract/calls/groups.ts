@@ -5,18 +5,16 @@ import type {
   FetchLag,
   GroupDetail,
   GroupLagLine,
-  GroupList,
   GroupListPart,
   GroupSetting,
   GroupStates,
   LagHistory,
   LagItem,
   RebalanceEvent,
-  Stall,
 } from '../views/groups.ts'
 import type { InFlight } from '../views/in-flight.ts'
 import type { PastLag, WaitingRecords } from '../views/past-lag.ts'
-import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
+import type { ResetPlan } from '../views/resets.ts'
 import type { StreamsTopology } from '../views/topology.ts'
 import {
   call,
@@ -54,13 +52,6 @@ const pastLagRequest = onGroup.extend({
 /** With `isAccount`, stalls, skips, commits and events also cover the periods that were sampled. */
 const watchPastLagRequest = pastLagRequest.extend({ isAccount: z.boolean().optional() })
 
-/** A null group selects all groups. */
-const stallsRequest = onConnection.extend({
-  group: z.string().max(10_000).nullable().default(null),
-  fromMs: timestampMs,
-  toMs: timestampMs,
-})
-
 /** Where a reset moves the offsets to. */
 const target = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('earliest') }),
@@ -94,23 +85,6 @@ const scope = z
 
 const planResetRequest = onGroup.extend({ target, scope })
 
-/** Deletes the committed offsets for a topic or some of its partitions. */
-const deleteOffsetsRequest = onGroup.extend({
-  topic: topicName,
-  partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
-})
-
-/** Applies the offset changes that `groups.planReset` has previewed. Each committed offset must still equal its `from`. */
-const applyResetRequest = onGroup.extend({
-  moves: z
-    .array(z.object({ topic: topicName, partition, from: offset.nullable(), to: offset }))
-    .min(1)
-    .max(1_000_000),
-})
-
-/** A null value restores the cluster's default. */
-const changeSettingRequest = onGroup.extend({ name: z.string().min(1).max(249), value: z.string().max(65_536).nullable() })
-
 /** `checksCoordinators` also fetches the metadata, for `offlineCoordinators`. */
 const statesRequest = onConnection.extend({ checksCoordinators: z.boolean().optional() })
 
@@ -118,8 +92,7 @@ const statesRequest = onConnection.extend({ checksCoordinators: z.boolean().opti
 const detailRequest = onAbridgedGroup.extend({ skipsSampler: z.boolean().optional() })
 
 export const groupsCalls = {
-  'groups.list': call<GroupList>()(onConnection, { writes: false }),
-  /** Unlike `groups.list`, this lists the groups now, and without their lag. */
+  /** Unlike `groups.watch`, this lists the groups now, and without their lag. */
   'groups.states': call<GroupStates>()(statesRequest, { writes: false, transports: ['cli', 'mcp'] }),
   /** The first items have all groups, and later ones the changes. Groups are only diagnosed while `findings.watch` is open. */
   'groups.watch': stream<GroupListPart>()(watchRequest, { writes: false }),
@@ -129,12 +102,9 @@ export const groupsCalls = {
   /** The topology and tasks of a Kafka Streams application. */
   'groups.topology': call<StreamsTopology>()(onGroup, { writes: false }),
   'groups.settings': call<readonly GroupSetting[]>()(onGroup, { writes: false }),
-  'groups.changeSetting': call<null>()(changeSettingRequest, { writes: true }),
   'groups.lagHistory': call<LagHistory>()(lagHistoryRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** Rebuilds the periods that were not sampled, newest first. Each item replaces the previous one, and the last has `isDone`. */
   'groups.watchPastLag': stream<PastLag>()(watchPastLagRequest, { writes: false }),
-  /** The last item of `groups.watchPastLag`. */
-  'groups.pastLag': call<PastLag>()(pastLagRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** A group's account of a range, with both its sampled and its rebuilt lag. */
   'groups.account': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, { writes: false, transports: ['cli', 'mcp'] }),
   /** The account from the group's commits alone, which starts no sampling. */
@@ -144,13 +114,7 @@ export const groupsCalls = {
   'groups.lagLines': call<readonly GroupLagLine[]>()(lagLinesRequest, { writes: false }),
   /** The lag of the consumers that never commit. Empty except on the local cluster, whose brokers report fetch positions. */
   'groups.fetchLags': call<readonly FetchLag[]>()(onConnection, { writes: false, transports: ['ui', 'cli'] }),
-  /** The newest 1,000 periods in which groups were stuck at one record. Ongoing ones are included only for a single group. */
-  'groups.stands': call<readonly Stall[]>()(stallsRequest, { writes: false }),
   'groups.planReset': call<ResetPlan>()(planResetRequest, { writes: false, transports: ['ui', 'mcp'] }),
-  'groups.applyReset': call<ResetResult>()(applyResetRequest, { writes: true }),
-  'groups.delete': call<null>()(onGroup, { writes: true }),
-  /** Rejected while members are subscribed to the topic. */
-  'groups.deleteOffsets': call<DeletedOffsets>()(deleteOffsetsRequest, { writes: true }),
   'groups.lag': stream<LagItem>()(onAbridgedGroup, { writes: false }),
   /** The first item has the group's latest rebalances, and each later item one new rebalance. */
   'groups.rebalances': stream<readonly RebalanceEvent[]>()(onGroup, { writes: false, transports: ['ui', 'mcp'] }),

@@ -11,7 +11,6 @@ import type {
   LocalSecurity,
   RetireProgress,
 } from '../views/local-cluster.ts'
-import { permission, userName } from './access.ts'
 import { propertyName } from './app.ts'
 import { brokerId, call, noInput, stream, throttle } from './common.ts'
 
@@ -61,17 +60,6 @@ const openToContainers = z.object({
   address: z.string().max(253).nullable().default(null),
 })
 
-const injectSecurityFault = z.object({
-  /** The security fault to inject. It replaces the active one, and lasts an hour at most. Null only removes the active one. */
-  mishap: z
-    .discriminatedUnion('kind', [
-      z.object({ kind: z.enum(['expired-certificate', 'wrong-host-name']) }),
-      z.object({ kind: z.literal('changed-password'), user: userName }),
-      z.object({ kind: z.literal('removed-permission'), permission }),
-    ])
-    .nullable(),
-})
-
 export const localCalls = {
   /** The state of the local cluster, initially and after every change. Unless `skipsDelays` is set, the brokers' event loop delays are measured. */
   'local.watch': stream<LocalClusterView>()(z.object({ skipsDelays: z.boolean().optional() }).optional(), { writes: false }),
@@ -92,8 +80,6 @@ export const localCalls = {
   /** Opens a plaintext listener and the schema registry to containers, until the app quits. Rejected for a secured cluster. */
   'local.openToContainers': call<null>()(openToContainers, { writes: true }),
   'local.closeToContainers': call<null>()(noInput, { writes: true }),
-  /** Injects a security fault into the brokers, until the next call, until it expires or until the app quits. */
-  'local.rehearse': call<null>()(injectSecurityFault, { writes: true }),
   /** The settings of a user for one kind of client, with the password: for the clipboard, never for a log. */
   'local.clientSettings': call<{ readonly text: string }>()(clientSettings, { writes: false }),
   /** The permissions that users have needed since the brokers started, and the smallest set of ACLs that grants them. */

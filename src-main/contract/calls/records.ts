@@ -379,10 +379,6 @@ export const recordsCalls = {
   /** Chooses the encodings that the topic's consumers expect. Fails if they could not read the record, or if its schema is unavailable. */
   'records.planWrite': call<WritePlan>()(planWrite, { writes: false, transports: ['ui', 'mcp'] }),
   /**
-   * The partition that `records.produce` would choose for a key by default. Null if there is no key, or if a schema or format must encode it first.
-   */
-  'records.partitionOfKey': call<number | null>()(onTopic.extend({ key: partText }), { writes: false }),
-  /**
    * The subjects that the topic's records use, found by the topic's name or by its newest records. Null if the connection has no registry.
    */
   'records.topicSchemas': call<TopicSchemas | null>()(onTopic, { writes: false }),

@@ -130,24 +130,24 @@ const findUses = onSubject.extend({
  * Sets the compatibility level of a subject, or of the whole registry if `subject` is null. A null `level` resets a subject to the level
  * of the registry, and the registry to its default.
  */
-const setLevel = onConnection.extend({
+const setLevel = z.object({
+  kind: z.literal('registry.setLevel'),
   subject: subject.nullable(),
   level: z
     .string()
     .regex(/^[A-Z_]{1,50}$/, 'must be a level such as BACKWARD')
     .nullable(),
 })
-const deleteSchemas = onSubject.extend({
+const deleteSchemas = z.object({
+  kind: z.literal('registry.delete'),
+  subject,
   /** Null means the whole subject. */
   version: version.nullable(),
   /** True deletes permanently. The schema can then no longer be read by its id. */
   isPermanent: z.boolean(),
 })
 
-export const registryChanges = [
-  setLevel.omit({ connection: true }).extend({ kind: z.literal('registry.setLevel') }),
-  deleteSchemas.omit({ connection: true }).extend({ kind: z.literal('registry.delete') }),
-] as const
+export const registryChanges = [setLevel, deleteSchemas] as const
 
 export const registryCalls = {
   /** The subjects of the connection's schema registry, sorted; null if it has none. */
@@ -176,6 +176,4 @@ export const registryCalls = {
   /** Which topics have recent records with a schema of a subject. */
   'registry.uses': call<SchemaUses>()(findUses, { writes: false }),
   'registry.register': call<RegisteredVersion>()(registerSchema, { writes: true }),
-  'registry.setLevel': call<null>()(setLevel, { writes: true }),
-  'registry.delete': call<null>()(deleteSchemas, { writes: true }),
 } as const

@@ -51,7 +51,7 @@ export type SavedView = z.output<typeof savedView>
 export const topicSetView = savedView.extend(onTopicSet.pick({ topics: true, decoders: true }).shape)
 export type TopicSetView = z.output<typeof topicSetView>
 
-/** What a view can store from format 7. A field is missing unless it is set, and `saved.changeView` leaves it as it is. */
+/** What a view can store from format 7. A field is missing unless it is set. */
 const listSettings = z.object({
   /** Adds records as they arrive. With `only-new`, the list starts empty. */
   live: z.literal([true, 'only-new']).optional(),
@@ -121,8 +121,6 @@ export const savedCalls = {
   /** The saved records and views, initially and whenever their file changes. */
   'saved.watch': stream<SavedFileState>()(noInput, { writes: false }),
   'saved.changeRecord': call<null>()(createChangeSchema(savedRecord), { writes: false }),
-  'saved.changeView': call<null>()(createChangeSchema(savedView), { writes: false }),
-  /** Like `saved.changeView`, but either entry may be a view of several topics, and have `ListSettings`. */
   'saved.changeAnyView': call<null>()(createChangeSchema(anyView), { writes: false }),
   'saved.changeSearch': call<null>()(changeSearch, { writes: false }),
   'saved.useFile': call<null>()(useFile, { writes: false }),

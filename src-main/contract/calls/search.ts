@@ -1,12 +1,12 @@
 // The calls that search, summarize, compare and follow records, with the schemas of their inputs.
 import { z } from 'zod'
-import type { Histogram, NewRecords, ScanItem, TailItem, TraceItem } from '../views/search.ts'
+import type { Histogram, NewRecords, ScanItem } from '../views/search.ts'
 import type { BrowseItem } from '../views/browse.ts'
 import type { Downstream } from '../views/downstream.ts'
 import type { RecordHistory } from '../views/record-history.ts'
 import type { ComparisonItem } from '../views/comparison.ts'
 import type { FieldStats } from '../views/stats.ts'
-import { call, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+import { call, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { decoder, fields, start } from './records.ts'
 import { viewColumns, viewOrder } from './view-layout.ts'
 
@@ -233,29 +233,6 @@ const compareTopics = fieldStats
     listMax: z.number().int().min(0).max(1_000).default(20),
   })
 
-const testFilter = z.object({
-  filter,
-  connection: z.string().min(1).max(64),
-  topic: onTopic.shape.topic,
-  partition,
-  offset,
-  keyDecoder: decoder.default('auto'),
-  valueDecoder: decoder.default('auto'),
-})
-
-export const tailRecords = onTopic.extend({
-  ...readOptions,
-  /**
-   * The maximum number of rows per second. Further rows are only counted, and not sent.
-   */
-  rowsPerSecondMax: z.number().int().min(1).max(10_000).default(200),
-  /** Bursts of up to this many records are sent in full. `rowsPerSecondMax` then applies only during a sustained high rate. */
-  burstRowsMax: z.number().int().min(0).max(10_000).default(0),
-  filter: filter.nullable().default(null),
-  /** The offset at which to start in each partition: pass `next` from the last item of an earlier stream. Null starts at the end. */
-  from: z.array(offset).min(1).max(10_000).readonly().nullable().default(null),
-})
-
 export const histogram = onTopic.extend({
   partitions: readOptions.partitions,
   /** Null means the whole topic. */
@@ -267,24 +244,6 @@ export const histogram = onTopic.extend({
   /** Also returns each partition's offsets at the bucket boundaries. */
   withOffsets: z.boolean().default(false),
 })
-
-/** Searches all topics for a text, or with a filter. */
-const followTrace = onConnection
-  .extend({
-    /** Exactly one of `filter` and `text` must be given. */
-    filter: filter.optional(),
-    text: text.optional(),
-    /** `key` finds keys that are equal to the text. The others find texts that contain it. */
-    in: z.enum(['headers', 'key', 'any']).default('any'),
-    /** Null means from the start. */
-    fromMs: timestampMs.nullable().default(null),
-    /** Null means up to the current end. */
-    untilMs: timestampMs.nullable().default(null),
-    /** Null means all except internal topics. */
-    topics: z.array(topicName).max(100_000).readonly().nullable().default(null),
-    recordsMax: z.number().int().min(1).max(10_000).default(500),
-  })
-  .refine(input => (input.text === undefined) !== (input.filter === undefined), 'give either text or filter')
 
 const keyText = z.string().max(10_000)
 
@@ -332,16 +291,10 @@ export const searchCalls = {
    * says that the cache is ready.
    */
   'records.cacheScans': stream<null>()(onTopic, { writes: false }),
-  /** Tests a filter with one record. Throws BAD_INPUT for an invalid filter. */
-  'records.testFilter': call<boolean>()(testFilter, { writes: false }),
-  /** New records as they arrive. */
-  'records.tail': stream<TailItem>()(tailRecords, { writes: false }),
   /** What happened to a record, and what each group did with it. An offset that no longer exists has a history too. */
   'records.explain': call<RecordHistory>()(explainRecord, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   'records.histogram': call<Histogram>()(histogram, { writes: false }),
 
-  /** Finds the records of all topics that contain a text, such as a trace id, a correlation id or a key. */
-  'trace.follow': stream<TraceItem>()(followTrace, { writes: false }),
   /** Follows a record through the topics that its consumers produce to, and names the first one that lacks it. */
   'trace.downstream': call<Downstream>()(followDownstream, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
 } as const

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { Histogram, NewRecords, ScanItem, SetTailItem } from '../views/search.ts'
 import { call, offset, onConnection, partition, stream, topicName } from './common.ts'
 import { decoder, start } from './records.ts'
-import { fieldStats, filter, histogram, scanRecords, searchPlan, tailRecords, topicSet, topicsMax } from './search.ts'
+import { fieldStats, filter, histogram, scanRecords, searchPlan, topicSet, topicsMax } from './search.ts'
 import { exportInput } from './transfer.ts'
 import { viewOrder } from './view-layout.ts'
 import type { FieldStats } from '../views/stats.ts'
@@ -66,18 +66,15 @@ const topicPosition = z.object({
 
 const tailTopicSet = onTopicSet.extend({
   // The two limits and `partitions` apply to each topic separately. Other partitions have null offsets in positions.
-  ...tailRecords.pick({
-    partitions: true,
-    filter: true,
-    fields: true,
-    batchFacts: true,
-    outlines: true,
-    rowsPerSecondMax: true,
-    burstRowsMax: true,
-  }).shape,
+  ...scanRecords.pick({ partitions: true, fields: true, batchFacts: true, outlines: true }).shape,
+  filter: filter.nullable().default(null),
+  /** Further rows are only counted, and not sent. */
+  rowsPerSecondMax: z.number().int().min(1).max(10_000).default(200),
+  /** Bursts of up to this many records are sent in full. `rowsPerSecondMax` then applies only during a sustained high rate. */
+  burstRowsMax: z.number().int().min(0).max(10_000).default(0),
   /**
-   * False is for one named topic, which then behaves as in `records.tail`: nothing but positions names it, the stream fails if it cannot
-   * be read at the start, and a later error is a `failure` as well as a gap.
+   * False is for one named topic: nothing but positions names it, the stream fails if it cannot be read at the start, and a later error
+   * is a `failure` as well as a gap.
    */
   isInSet: z.boolean().default(true),
   /** These topics are not fetched. When one is unmuted, it continues with new records. */

@@ -4,7 +4,6 @@ import { z } from 'zod'
 import type {
   ReassignmentPlan,
   ReassignmentView,
-  CheckedConsumers,
   ConfigDefinition,
   ConfigEntryView,
   ConsumerRow,
@@ -13,10 +12,8 @@ import type {
   TopicConsumers,
   TopicCreated,
   TopicDetail,
-  TopicLags,
   TopicLagsPart,
   TopicLayout,
-  TopicList,
   TopicListPart,
   TopicReplication,
 } from '../views/topics.ts'
@@ -32,8 +29,6 @@ import {
   topicName,
   watchRequest,
 } from './common.ts'
-
-const listTopics = z.object({ connection, includeInternal: z.boolean().default(false) })
 
 const createTopic = onTopic.extend({
   /** Null means the broker's default. */
@@ -53,29 +48,9 @@ const planLayout = z.object({
   replicationFactor: z.number().int().min(1).max(64),
 })
 
-const deleteTopics = z.object({ connection, topics: z.array(topicName).min(1).max(10_000) })
-
-const checkConsumers = z.object({ connection, topics: z.array(topicName).min(1).max(1_000) })
-
-const addPartitions = onTopic.extend({
-  /** The number of partitions after the change. */
-  total: z.number().int().min(2).max(10_000),
-  validateOnly: z.boolean().default(false),
-})
-
-/** Deletes all current records of all partitions. */
-const emptyTopic = onTopic
-
-const alterTopicConfig = onTopic.extend({
-  set: configValues.default({}),
-  /** Settings that are reset to their inherited value. */
-  reset: z.array(z.string().min(1).max(249)).max(1_000).default([]),
-  validateOnly: z.boolean().default(false),
-})
-
 /** New replicas of some partitions, the preferred leader first. */
 const reassign = z.object({
-  connection,
+  kind: z.literal('topics.reassign'),
   moves: z
     .array(
       z.object({
@@ -101,7 +76,7 @@ const planReassignment = z.object({
 })
 
 const cancelReassignment = z.object({
-  connection,
+  kind: z.literal('topics.cancelReassignment'),
   /** Null means all running ones. */
   partitions: z
     .array(z.object({ topic: topicName, partition: z.number().int().min(0).max(1_000_000) }))
@@ -111,8 +86,8 @@ const cancelReassignment = z.object({
 })
 
 export const reassignmentChanges = [
-  reassign.omit({ connection: true }).extend({ kind: z.literal('topics.reassign') }),
-  cancelReassignment.omit({ connection: true }).extend({ kind: z.literal('topics.cancelReassignment') }),
+  reassign,
+  cancelReassignment,
   /** Throttles the topic's running reassignments. Null removes the app's throttles, and restores the previous values. */
   z.object({ kind: z.literal('topics.changeThrottle'), topic: topicName, throttleBytesPerSecond: throttle.nullable() }),
 ] as const
@@ -124,24 +99,16 @@ const electLeaders = z.object({
 })
 
 export const topicsCalls = {
-  'topics.list': call<TopicList>()(listTopics, { writes: false }),
-  /** Unlike `topics.list`, this requests the metadata of all topics now, however large the cluster is. */
+  /** Unlike `topics.watch`, this requests the metadata of all topics now, however large the cluster is. */
   'topics.metadata': call<readonly TopicReplication[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The names of all topics, including internal ones. */
   'topics.names': call<readonly string[]>()(onConnection, { writes: false, transports: ['cli'] }),
-  /**
-   * All topics, including internal ones, in parts of at most 500: first the current list, then changes. For long lists that stay
-   * open.
-   */
+  /** All topics, including internal ones, in parts of at most 500: first the current list, then changes. */
   'topics.watch': stream<TopicListPart>()(watchRequest, { writes: false }),
-  /** The groups and highest lag of all topics. Sends no requests to the cluster. */
-  'topics.lags': call<TopicLags>()(onConnection, { writes: false }),
-  /** Like `topics.lags`, followed by the changes. For a list that stays open. */
+  /** The groups and highest lag of all topics, followed by the changes. Sends no requests to the cluster. */
   'topics.watchLags': stream<TopicLagsPart>()(onConnection, { writes: false }),
   'topics.consumers': call<TopicConsumers>()(onTopic, { writes: false }),
   'topics.watchConsumers': stream<ListChanges<ConsumerRow>>()(onTopic, { writes: false }),
-  /** The groups that deleting or emptying these topics would affect. May take some seconds in a large cluster. */
-  'topics.checkConsumers': call<CheckedConsumers>()(checkConsumers, { writes: false }),
   'topics.planLayout': call<TopicLayout>()(planLayout, { writes: false }),
   'topics.detail': call<TopicDetail>()(onTopic, { writes: false, transports: ['ui', 'mcp'] }),
   /** `writes` returns the connection that is changed, or null if the request is only validated. */
@@ -149,17 +116,11 @@ export const topicsCalls = {
     writes: input => (input.validateOnly ? null : input.connection),
     transports: ['ui', 'mcp-write'],
   }),
-  'topics.delete': call<readonly NamedOutcome[]>()(deleteTopics, { writes: true }),
-  'topics.addPartitions': call<null>()(addPartitions, { writes: true }),
-  'topics.empty': call<null>()(emptyTopic, { writes: true }),
   'topics.config': call<readonly ConfigEntryView[]>()(onTopic, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
-  'topics.alterConfig': call<null>()(alterTopicConfig, { writes: true }),
   'topics.configDefinitions': call<readonly ConfigDefinition[]>()(onConnection, { writes: false }),
   /** The result for each partition: whether its preferred replica is now the leader. */
   'topics.electLeaders': call<readonly NamedOutcome[]>()(electLeaders, { writes: true }),
   'topics.planReassignment': call<ReassignmentPlan>()(planReassignment, { writes: false }),
-  'topics.reassign': call<null>()(reassign, { writes: true }),
-  'topics.cancelReassignment': call<null>()(cancelReassignment, { writes: true }),
   /** The running reassignments, every two seconds until the signal aborts. Empty when all are done. */
   'topics.reassignments': stream<readonly ReassignmentView[]>()(onConnection, { writes: false }),
 } as const

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { WatchNotification, WatchState } from '../views/watches.ts'
 import { call, noInput, onConnection, onGroup, stream } from './common.ts'
-import { tailRecords } from './search.ts'
+import { filter, scanRecords } from './search.ts'
 
 const { group } = onGroup.shape
 
@@ -9,9 +9,9 @@ const condition = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('problem') }),
   z.object({ kind: z.literal('caught-up'), group }),
   z.object({ kind: z.literal('lag'), group, limit: z.number().int().min(0) }),
-  tailRecords
-    .pick({ topic: true, partitions: true, isolation: true, keyDecoder: true, valueDecoder: true, filter: true })
-    .extend({ kind: z.literal('match') }),
+  scanRecords
+    .pick({ topic: true, partitions: true, isolation: true, keyDecoder: true, valueDecoder: true })
+    .extend({ kind: z.literal('match'), filter: filter.nullable().default(null) }),
 ])
 
 export type WatchCondition = z.output<typeof condition>

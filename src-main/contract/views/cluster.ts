@@ -210,7 +210,7 @@ export type ClusterEventKind =
   | 'unreachable'
   | 'reachable'
 
-/** A change between two polls of the sampler. The stream `cluster.events` starts with up to 1,000 past events. */
+/** A change between two polls of the sampler. */
 export interface ClusterEvent {
   readonly id: number
   /** When the change was noticed, up to one poll after it happened. */

@@ -59,17 +59,6 @@ export interface DiagnosedGroupSummary extends GroupSummary {
   readonly isChecked: boolean
 }
 
-export interface GroupList {
-  readonly asOfMs: number
-  readonly groups: readonly DiagnosedGroupSummary[]
-  /** Set if the cluster lists only the groups that have members, as Azure Event Hubs does. */
-  readonly hidesStoppedGroups?: true
-  /** The total lag of all groups. */
-  readonly lag: Lag
-  /** What could not be read, as text. */
-  readonly missing: readonly string[]
-}
-
 export interface GroupStates {
   readonly groups: readonly Pick<GroupSummary, 'group' | 'type' | 'state' | 'protocolType'>[]
   /** The brokers that did not respond, and whose groups are therefore missing. */
@@ -95,7 +84,14 @@ export interface WatchedGroup extends DiagnosedGroupSummary {
 export type GroupChange = Omit<WatchedGroup, 'topics'> & Partial<Pick<WatchedGroup, 'topics'>>
 
 /** One item of the stream `groups.watch`, with the changes since the previous item. The changes of one poll may span several items. */
-export interface GroupListPart extends Omit<GroupList, 'groups'> {
+export interface GroupListPart {
+  readonly asOfMs: number
+  /** Set if the cluster lists only the groups that have members, as Azure Event Hubs does. */
+  readonly hidesStoppedGroups?: true
+  /** The total lag of all groups. */
+  readonly lag: Lag
+  /** What could not be read, as text. */
+  readonly missing: readonly string[]
   readonly changed: readonly GroupChange[]
   /** The ids of the groups that are no longer listed. */
   readonly removed: readonly string[]

@@ -30,28 +30,3 @@ export interface ResetRow {
   /** Explains a difference from the requested offset: `500 is past the end: using the end`. */
   readonly note: string | null
 }
-
-/** The deleted offsets with their old values. */
-export interface DeletedOffsets {
-  readonly topic: string
-  readonly partitions: readonly { readonly partition: number; readonly offset: number }[]
-}
-
-/** The result of a reset: the committed offsets, read again afterwards. */
-export interface ResetResult {
-  readonly group: string
-  readonly rows: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly before: number | null
-    readonly after: number | null
-    readonly error: string | null
-  }[]
-  /** The offset changes that undo the reset with `groups.applyReset`. Partitions without an earlier offset are left out. */
-  readonly undo: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly from: number | null
-    readonly to: number
-  }[]
-}

@@ -1,37 +1,7 @@
-// The updates that the three kinds of search stream to their caller:
-// - `trace.follow` looks for one text, such as a trace id, in all topics.
-// - `records.scan` filters a range of one topic.
-// - `records.tail`, the live view, delivers new records as they arrive.
-// In all of them, `coverage` says which records could not be searched, and why.
-import type { PageBoundary, RecordRow } from './records.ts'
+// The updates that searches and live views stream to their caller. In all of them, `coverage` says which records could not be searched.
+import type { RecordRow } from './records.ts'
 import type { Coverage } from '../coverage.ts'
 import type { InTopicSet, PartitionInSet } from '../topic-set.ts'
-
-/** An item of `trace.follow`. The first is `started`, with the number of topics. The results follow topic by topic. */
-export type TraceItem =
-  | { readonly kind: 'started'; readonly topics: number }
-  | { readonly kind: 'found'; readonly records: readonly TracedRecord[] }
-  /** Progress in one topic: `records` is the number searched so far. */
-  | { readonly kind: 'reading'; readonly topic: string; readonly records: number }
-  /** The topic is finished. If parts of it could not be read, `problem` explains why. */
-  | {
-      readonly kind: 'read'
-      readonly topic: string
-      readonly records: number
-      readonly problem: string | null
-      readonly coverage: Coverage
-      readonly explanation: QueryExplanation
-      readonly fieldHints?: readonly FieldHint[]
-    }
-  /** The search ended because it found as many records as the request allows. There may be more. */
-  | { readonly kind: 'full' }
-
-export interface TracedRecord {
-  readonly topic: string
-  readonly row: RecordRow
-  /** The tracing span that the record's headers name, if any. */
-  readonly span: TraceSpan | null
-}
 
 /** Why a scan has ended. */
 export type ScanEnd =
@@ -252,32 +222,26 @@ interface ScanRange extends OffsetRange {
   readonly nextOffset: number
 }
 
-/** An item of `records.tail`. */
-export type TailItem =
-  /** The live view has started. `from` has the first offset to read in each of `partitions`. */
-  | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: PageBoundary }
-  | {
-      readonly kind: 'rows'
-      /** The new records. If there are too many to show, only the newest of them. */
-      readonly rows: readonly RecordRow[]
-      /** The offsets of the other new records, with at most one range per partition. All matches within them were skipped. */
-      readonly skipped: readonly OffsetRange[]
-      /** The number of new records since the previous item. It is 0 if the item only updates other fields, such as `settled`. */
-      readonly seen: number
-      /** The sum of `seen` since the live view started. */
-      readonly seenTotal: number
-      /** The next offset to read in each partition. */
-      readonly next: PageBoundary
-      /** The size of the records that this live view keeps in memory. */
-      readonly heldBytes: number
-      /** Earlier rows whose transaction was open, and has ended since. */
-      readonly settled: readonly SettledRecord[]
-      /** What the live view has missed since it started. */
-      readonly coverage: Coverage
-      readonly explanation: QueryExplanation
-      readonly fieldHints?: readonly FieldHint[]
-    }
-  | { readonly kind: 'failure'; readonly message: string; readonly retriable: boolean }
+/** The new records of a live view. */
+export interface TailRows extends Explained {
+  readonly kind: 'rows'
+  /** If there are too many to show, only the newest of them. */
+  readonly rows: readonly RecordRow[]
+  /** The offsets of the other new records, with at most one range per partition. All matches within them were skipped. */
+  readonly skipped: readonly OffsetRange[]
+  /** The number of new records since the previous item. It is 0 if the item only updates other fields, such as `settled`. */
+  readonly seen: number
+  /** The sum of `seen` since the live view started. */
+  readonly seenTotal: number
+  /** Only the topics that have advanced since the previous item. */
+  readonly next: readonly TopicPosition[]
+  /** The size of the records that this live view keeps in memory. */
+  readonly heldBytes: number
+  /** Earlier rows whose transaction was open, and has ended since. */
+  readonly settled: readonly SettledRecord[]
+  /** What the live view has missed since it started. */
+  readonly coverage: Coverage
+}
 
 /** Where the live view of a topic set continues in one topic. */
 export interface TopicPosition {
@@ -291,10 +255,9 @@ export interface TopicPosition {
 export type SetTailItem =
   /** Has every topic, including the muted ones. It is sent again after a worker's crash, but not for a new topic. */
   | { readonly kind: 'ready'; readonly from: readonly TopicPosition[] }
-  /** `next` has only the topics that have advanced since the previous item. */
-  | (Omit<Extract<TailItem, { kind: 'rows' }>, 'next'> & { readonly next: readonly TopicPosition[] })
+  | TailRows
   /** The cluster's metadata cannot be read. The failure of one topic or broker is a gap instead. */
-  | Extract<TailItem, { kind: 'failure' }>
+  | { readonly kind: 'failure'; readonly message: string; readonly retriable: boolean }
 
 /** A record whose transaction has ended, with the outcome. */
 export type SettledRecord = Pick<RecordRow, 'topic' | 'partition' | 'offset' | 'transaction'>
@@ -317,11 +280,4 @@ export interface Histogram {
   readonly offsets?: readonly { readonly partition: number; readonly edges: readonly number[] }[]
   /** Why there are no buckets although there are records. */
   readonly reason?: string
-}
-
-/** The span in which a record was produced. */
-export interface TraceSpan {
-  readonly id: string
-  /** The parent span, if a header names it. */
-  readonly parentId: string | null
 }

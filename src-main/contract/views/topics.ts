@@ -63,12 +63,6 @@ export interface TopicReplication extends Pick<TopicSummary, 'name' | 'partition
   readonly unhealthy: readonly Pick<PartitionView, 'partition' | 'leader' | 'replicas' | 'inSync'>[]
 }
 
-export interface TopicList {
-  readonly asOfMs: number
-  readonly topics: readonly TopicSummary[]
-  readonly missing: readonly string[]
-}
-
 /** One message of the topic list. The first update has all rows, and later ones the changes. A large update takes several messages. */
 export interface TopicListPart {
   readonly asOfMs: number
@@ -220,13 +214,7 @@ export interface TopicConsumer extends TimeLag {
   }[]
 }
 
-/** The groups and the lag of every topic that has consumers. The topic list loads these columns after the others. */
-export interface TopicLags extends MissingGroups {
-  readonly asOfMs: number
-  readonly topics: readonly TopicLag[]
-  readonly rates?: TopicRates
-}
-
+/** The groups and the lag of a topic that has consumers. The topic list loads these columns after the others. */
 export interface TopicLag {
   readonly topic: string
   readonly groupCount: number

@@ -3,7 +3,7 @@ import { toFailure } from '../../base/failures.ts'
 import type { WatchCondition } from '../../contract/calls/watches.ts'
 import { isFailedRead } from '../../contract/coverage.ts'
 import type { Diagnosis, GroupDiagnosis } from '../../contract/views/findings.ts'
-import type { TailItem } from '../../contract/views/search.ts'
+import type { SetTailItem } from '../../contract/views/search.ts'
 import type { ClusterSample } from '../../sampling/cluster-sample.ts'
 import {
   createCaughtUpTrigger,
@@ -21,7 +21,7 @@ export interface WatchSources {
   readonly hasTopic: (topic: string) => boolean
   readonly diagnose: () => Promise<Diagnosis>
   readonly diagnoseGroup: (group: string) => Promise<GroupDiagnosis | null>
-  readonly tail: (condition: MatchCondition) => AsyncIterable<TailItem>
+  readonly tail: (condition: MatchCondition) => AsyncIterable<SetTailItem>
 }
 
 interface ProbeContext extends WatchSources {

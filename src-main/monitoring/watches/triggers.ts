@@ -3,7 +3,7 @@ import { type Gap, type GapReason, isFailedRead } from '../../contract/coverage.
 import { findingIds } from '../../contract/finding-catalogue.ts'
 import { isCaughtUp } from '../../contract/lag.ts'
 import type { Diagnosis, Finding, GroupDiagnosis } from '../../contract/views/findings.ts'
-import type { TailItem } from '../../contract/views/search.ts'
+import type { TailRows } from '../../contract/views/search.ts'
 import type { WatchEvent } from './watch-events.ts'
 
 export type Trigger<Observation> = (observation: Observation, nowMs: number) => WatchEvent | undefined
@@ -94,8 +94,6 @@ export function createLagTrigger(limit: number): Trigger<LagObservation> {
     return { kind: 'lag', lag, limit }
   }
 }
-
-type TailRows = Extract<TailItem, { kind: 'rows' }>
 
 const burstQuietMs = 30_000
 

@@ -69,18 +69,6 @@ function applyEncoderHeaders(
   return replaceEnvelopeHeaders(headers, part, encoder.headers)
 }
 
-const formatEncodings: ReadonlySet<TypedPart['encoding']> = new Set<TypedPart['encoding']>([
-  'msgpack',
-  'cbor',
-  'schema',
-  'registry',
-  'custom',
-])
-
-/** Whether any part uses a schema, a custom decoder, MessagePack or CBOR. With these, even a short text may be expensive to encode. */
-export const isEncodedByFormat = ({ key, value, headers }: ProduceRequest): boolean =>
-  [key, value, ...headers.map(header => header.value)].some(typed => typed !== null && formatEncodings.has(typed.encoding))
-
 /** Encodes what the user typed. Null stays null (no key, or a tombstone). `fieldName` is the name of the field for error messages. */
 export function encodePart(typed: TypedPart | null, fieldName: string, encoders?: PartEncoders): Uint8Array | null {
   if (typed === null) return null

@@ -6,10 +6,9 @@ import type { ProducerProperties } from '../../../broker-core/client/properties/
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Produced } from '../../contract/views/records.ts'
 import { badInput } from '../../base/failures.ts'
-import { encodeTypedRecord, isEncodedByFormat, encodePart } from './encode-record.ts'
+import { encodeTypedRecord } from './encode-record.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 import { createRecordFactory } from './record-factory.ts'
-import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
 
 const timeoutMs = 15_000
 
@@ -88,21 +87,4 @@ async function sendWith(
   } finally {
     await producer.close()
   }
-}
-
-/**
- * Returns the partition that a key maps to. This runs in the main process, so it returns null for a key that may be slow to encode: one
- * that uses a schema, a custom decoder, MessagePack or CBOR.
- */
-export async function findKeyPartition(
-  client: Pick<KafkaClient, 'topic'>,
-  { topic, key }: Pick<ParsedOf<'records.partitionOfKey'>, 'topic' | 'key'>,
-  signal: AbortSignal,
-): Promise<number | null> {
-  const recordWithOnlyKey = { key, value: null, headers: [] }
-  const mayBeSlow = isEncodedByFormat(recordWithOnlyKey)
-  const bytes = mayBeSlow ? null : encodePart(key, 'key')
-  if (bytes === null) return null
-  const { partitions } = await client.topic(topic, { signal })
-  return partitionOfKey(bytes, partitions.length)
 }

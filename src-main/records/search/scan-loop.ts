@@ -20,7 +20,7 @@ import { cachePerTopic, type PassContext, searchInRounds, TopicPass } from '../t
 import { createSearch, groupRangesForFetch } from './record-selection.ts'
 import { type ScanPosition, ScanReporter } from './scan-reporter.ts'
 import { SearchRounds, type SearchWindow } from './search-rounds.ts'
-import { createRowBuilder, type SearchSummary } from './topic-search.ts'
+import { createRowBuilder } from './topic-search.ts'
 
 /** The number of damaged records that a scan shows as rows; the rest are only counted. */
 const damagedRowsMax = 100
@@ -56,13 +56,8 @@ export interface TopicSetScanContext extends TopicSetSource, PassContext {
   readonly emit: (item: ScanItem) => void
 }
 
-export interface TopicOutcome extends SearchSummary {
-  readonly topic: string
-  readonly problem: string | null
-}
-
 /** Like `scan`, but also throws if the topics cannot be listed. Only `is:poison` samples their usual formats, which costs requests for each. */
-export async function scanTopicSet(context: TopicSetScanContext): Promise<TopicOutcome[]> {
+export async function scanTopicSet(context: TopicSetScanContext): Promise<void> {
   const startMs = context.client.env.clock.monotonicMs()
   const { origin, ...request } = context.request
   const originTimes = origin === undefined ? [] : await scanOrigin(context, origin)
@@ -75,12 +70,7 @@ export async function scanTopicSet(context: TopicSetScanContext): Promise<TopicO
   const offsets = topics.flatMap(
     ({ label, logEnds }) => logEnds?.offsets.map(it => ({ ...it, ...inTopic(label), topicId: logEnds.topicId })) ?? [],
   )
-  const run = new ScanRun({ ...context, startMs, loadingFormats: undefined, isSet: true, plan }, topics)
-  await run.run({ topicId: null, offsets })
-  return topics.map(topic => {
-    const summary = run.pass.summarizeTopic(topic)
-    return { ...summary, gaps: topic.listGaps(summary.gaps), topic: topic.selection.topic, problem: topic.problem }
-  })
+  await new ScanRun({ ...context, startMs, loadingFormats: undefined, isSet: true, plan }, topics).run({ topicId: null, offsets })
 }
 
 /** Emits the record if it matches, whatever the limit of matches. The scan may emit it again. Returns its time, if it has one. */

@@ -6,7 +6,7 @@ import { toFailure } from '../../base/failures.ts'
 import { type Coverage, fullCoverage, type Gap, isFailedRead, listGaps } from '../../contract/coverage.ts'
 import { compareTopicNames, inTopic } from '../../contract/topic-set.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
-import type { Explained, SetTailItem, TopicPosition } from '../../contract/views/search.ts'
+import type { Explained, SetTailItem, TailRows, TopicPosition } from '../../contract/views/search.ts'
 import { newDecoding } from '../../formats/decoders/decoding.ts'
 import { createGap, toCoverage } from '../../shared/gaps.ts'
 import { formatTermShare, listHintMessages } from '../../shared/query/explanation.ts'
@@ -36,12 +36,10 @@ const partitionErrors: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'T
 /** Each tail has its own connections, because a long poll delays all later requests on the same connection. */
 let tailCount = 0
 
-type RowsItem = Extract<SetTailItem, { kind: 'rows' }>
-
 /** A `SetTailItem` whose matches are not yet rows. Each topic's are in the order of their arrival. */
 type MatchesItem =
-  | Exclude<SetTailItem, RowsItem>
-  | (Omit<RowsItem, 'rows'> & {
+  | Exclude<SetTailItem, TailRows>
+  | (Omit<TailRows, 'rows'> & {
       readonly matches: readonly { readonly topic: TailedTopic; readonly shown: readonly MergedRecord[] }[]
     })
 

@@ -9,7 +9,7 @@ import type { ListedSegment } from './history-folder.ts'
 import { buildLine, downsample, hasKnownLag, markGaps, type LagPeriod, sortByTime } from './lag-series.ts'
 import { tabulatePartitions } from './partition-table.ts'
 import { rankGroups } from './rank-groups.ts'
-import type { Series, YieldPoint } from './segment.ts'
+import type { YieldPoint } from './segment.ts'
 import { clusterKey, decodeRestarts, decodeSamples, decodeStalls, type SeriesKind, type StoredSample } from './series-codec.ts'
 
 const samplesMax = 2_000
@@ -131,8 +131,7 @@ export async function readLines(history: LagSegments, period: LagPeriod, groupsM
 }
 
 export interface StallsRequest extends TimeRange {
-  /** Null for all groups. */
-  readonly group: string | null
+  readonly group: string
   /** The stalls that have not ended, and so are not stored yet. */
   readonly ongoing: readonly Stall[]
 }
@@ -151,25 +150,11 @@ export async function readStalls(history: LagSegments, { group, ongoing, fromMs,
   }
   // A stall is stored when it ends, which can be days after the range. So all later segments are read too.
   for (const segment of selectSegments(history, { fromMs, toMs: Number.POSITIVE_INFINITY })) {
-    if (group === null) {
-      for await (const { key, bytes } of scanStallsEndingFrom(segment, fromMs)) await collectOverlapping(decodeStalls(key, bytes))
-    } else {
-      const bytes = await findSeries(segment, 'stalls', group)
-      if (bytes !== undefined) await collectOverlapping(decodeStalls(group, bytes))
-    }
+    const bytes = await findSeries(segment, 'stalls', group)
+    if (bytes !== undefined) await collectOverlapping(decodeStalls(group, bytes))
   }
   await collectOverlapping(ongoing)
   return newestStalls.list()
-}
-
-/** Yields the stalls of each group whose last stall in this segment ended at or after `fromMs`. */
-async function* scanStallsEndingFrom(segment: ListedSegment, fromMs: number): AsyncGenerator<Series, void> {
-  for await (const series of segment.scan('stalls')) {
-    // A scan returns the series with the highest `peak` first. For stalls, that field is the time at which the last stall ended.
-    const { peak: lastEndMs } = series
-    if (lastEndMs < fromMs) return
-    yield series
-  }
 }
 
 /** Keeps the `stallsMax` stalls that have ended last, and counts the others. */

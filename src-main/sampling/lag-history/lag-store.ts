@@ -28,8 +28,8 @@ export interface LagStore {
   lines(period: LagPeriod): Promise<readonly GroupLagLine[]>
   /** Like `lines`, but for the live history. `max` limits the samples of each line. */
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
-  /** The stalls that overlap the range, in the order of their end. If `group` is null, the finished stalls of all groups. */
-  stalls(group: string | null, range: TimeRange): Promise<Stall[]>
+  /** The stalls that overlap the range, in the order of their end. */
+  stalls(group: string, range: TimeRange): Promise<Stall[]>
   /** The periods that a group's stored samples cover. */
   sampledPeriods(group: string, range: TimeRange): Promise<TimeRange[]>
   /** Includes every stretch that overlaps the range. No other query returns rebuilt data. */
@@ -90,7 +90,7 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
       return topGroups.flagOmittedGroups(lines)
     },
     stalls(group, range) {
-      const ongoing = (group === null ? undefined : trackers.get(group)?.listOpenStalls()) ?? []
+      const ongoing = trackers.get(group)?.listOpenStalls() ?? []
       return query(history => readStalls(history, { ...range, group, ongoing }))
     },
     sampledPeriods: (group, range) => query(async history => listKnownPeriods(await readSamples(history, group, range))),

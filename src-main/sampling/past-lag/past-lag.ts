@@ -78,7 +78,7 @@ export async function loadAccount(monitor: ConnectionMonitor, request: PastLagRe
   return noteMissingCommits({ ...account, history: fillGaps(sampled, account.history) })
 }
 
-export async function loadPastLag(
+async function loadPastLag(
   monitor: ConnectionMonitor,
   request: PastLagRequest,
   callSignal: AbortSignal,

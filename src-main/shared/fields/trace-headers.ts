@@ -1,40 +1,13 @@
-// Reads trace and span ids from record headers, in three formats: W3C (`traceparent`), Zipkin (B3) and Jaeger (`uber-trace-id`).
+// Reads trace ids from record headers, in three formats: W3C (`traceparent`), Zipkin (B3) and Jaeger (`uber-trace-id`).
 import type { RecordRow } from '../../contract/views/records.ts'
-import type { TraceSpan } from '../../contract/views/search.ts'
 
-/** Headers that carry a span id, in their common spellings. */
-export const spanHeaders = [
-  'traceparent',
-  'b3',
-  'X-B3-SpanId',
-  'x-b3-spanid',
-  'X-B3-ParentSpanId',
-  'x-b3-parentspanid',
-  'uber-trace-id',
-] as const
-
-// Each pattern captures the trace id, the span id and, if its format has one, the parent's span id, in that order.
+// Each pattern captures the trace id.
 /** `00-TRACE-SPAN-FLAGS` */
-const traceparent = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-/i
+const traceparent = /^[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-/i
 /** `TRACE-SPAN`, optionally followed by `-SAMPLED-PARENT` */
-const b3 = /^([0-9a-f]{16}|[0-9a-f]{32})-([0-9a-f]{16})(?:-[01d])?(?:-([0-9a-f]{16}))?$/i
+const b3 = /^([0-9a-f]{16}|[0-9a-f]{32})-[0-9a-f]{16}(?:-[01d])?(?:-[0-9a-f]{16})?$/i
 /** `TRACE:SPAN:PARENT:FLAGS` */
-const jaeger = /^([0-9a-f]{1,32}):([0-9a-f]{1,16}):([0-9a-f]{1,16}):[0-9a-f]{1,2}$/i
-
-/** `values` are the values of `spanHeaders`, in that order. Returns null if no header names a span. */
-export function parseTraceSpan(values: readonly (string | null)[]): TraceSpan | null {
-  const valuesByName = new Map(
-    spanHeaders.map((name, index) => [name.toLowerCase(), values[index] ?? null] as const).filter(([, text]) => text !== null),
-  )
-  const [, , w3cSpanId] = traceparent.exec(valuesByName.get('traceparent') ?? '') ?? []
-  const [, , b3SpanId, b3ParentId] = b3.exec(valuesByName.get('b3') ?? '') ?? []
-  const [, , jaegerSpanId, jaegerParentId] = jaeger.exec(valuesByName.get('uber-trace-id') ?? '') ?? []
-  const id = w3cSpanId ?? b3SpanId ?? valuesByName.get('x-b3-spanid') ?? jaegerSpanId
-  if (id === undefined || id === null) return null
-  const parentId = b3ParentId ?? valuesByName.get('x-b3-parentspanid') ?? jaegerParentId ?? null
-  // A parent id of only zeros means that there is no parent.
-  return { id, parentId: parentId === null || /^0+$/.test(parentId) ? null : parentId }
-}
+const jaeger = /^([0-9a-f]{1,32}):[0-9a-f]{1,16}:[0-9a-f]{1,16}:[0-9a-f]{1,2}$/i
 
 /** Extracts the trace id from a tracing header. Returns undefined for other headers. */
 export function parseTraceId(name: string, text: string): string | undefined {

@@ -3,8 +3,7 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { buildTool } from '../../helpers/project/build-tool.mjs'
+import { importHelper } from '../../helpers/project/build-tool.mjs'
 import { observeProcesses, startProgram } from '../../helpers/benchmarks/cluster.mjs'
 import { openBrowser, withPage } from '../ui/browser.mjs'
 
@@ -54,8 +53,8 @@ async function forkCompany(args) {
 
 async function startApp(run, { bootstrap, registry }) {
   const folder = mkdtempSync(join(run.scratch, 'app-'))
-  const tool = await buildTool(join(import.meta.dirname, '../../helpers/app/workbench-call.ts'), folder, 'workbench-call.mjs')
-  const { connectWorkbench } = await import(pathToFileURL(tool).href)
+  const { connectWorkbench } = await importHelper(run, 'app/workbench-call.ts')
+  const { readGroupList } = await importHelper(run, 'app/watched-lists.ts')
   const file = join(folder, 'blocks')
   writeFileSync(file, '')
   const preload = new URL(`watch-blocks.mjs?${new URLSearchParams({ file, parent: String(process.pid) })}`, import.meta.url)
@@ -73,7 +72,7 @@ async function startApp(run, { bootstrap, registry }) {
     calls.close()
     await app.stop()
   }
-  return { ...app, call: calls.call, readBlocks, close }
+  return { ...app, listGroups: () => readGroupList({ ...calls, connection }), readBlocks, close }
 }
 
 async function observeRenderers(browser) {

@@ -7,7 +7,8 @@ import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
 import { commitOffsets, createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
 import { forgetTabs, test } from '../../helpers/app/shared-serve.ts'
 import { goTo, openWorkbench, typeToFind, workbench } from '../../helpers/app/browser-workbench.ts'
-import type { GroupList } from '../../../src-main/contract/views/groups.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const topic = 'parcels'
 const partitions = 3
@@ -279,13 +280,13 @@ test('includes all groups in the total if the Lag page cannot list them all', as
   const moves = [{ topic, partition: 0, from: null, to: 1 }]
   const app = await connectWorkbench(server.workbench)
   try {
-    await Promise.all(names.map(group => app.call('groups.applyReset', { connection: 'local', group, moves })))
+    await Promise.all(names.map(group => applyChange(app, { kind: 'groups.applyReset', group, moves })))
     await openWorkbench(page, server.workbench)
     await goTo(page, 'Lag')
     const legend = page.getByRole('group', { name: 'Groups in the chart' })
     await expect(legend.getByText(/^\d more groups? on the Groups page$/)).toBeVisible()
     await expect(async () => {
-      const { groups } = (await app.call('groups.list', { connection: 'local' })) as GroupList
+      const { groups } = await readGroupList(app)
       const total = groups.reduce((sum, it) => sum + (it.totalLag ?? 0), 0)
       await expect(legend).toContainText(`${total.toLocaleString('en-US')}all groups`, { timeout: 2_000 })
     }).toPass()

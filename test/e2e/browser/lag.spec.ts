@@ -8,6 +8,7 @@ import { goTo, openWorkbench } from '../../helpers/app/browser-workbench.ts'
 import { forgetTabs, test } from '../../helpers/app/shared-serve.ts'
 import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
 import { createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
 
 const topic = 'orders'
 const nowMs = Date.now()
@@ -102,7 +103,7 @@ for (const count of [3, 10, 50])
     await Promise.all(
       groups
         .filter(group => !createdGroups.has(group))
-        .map(group => app.call('groups.applyReset', { connection: 'local', group, moves })),
+        .map(group => applyChange(app, { kind: 'groups.applyReset', group, moves })),
     ).finally(() => app.close())
     for (const group of groups) createdGroups.add(group)
     await stubIncident(page, groups)

@@ -4,6 +4,7 @@ import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
 import { createTestKafka, createTopics, quickConsumer } from '../../helpers/clients/kafkajs-client.ts'
 import { test } from '../../helpers/app/shared-serve.ts'
 import { goTo, inspector, openWorkbench, recordRows } from '../../helpers/app/browser-workbench.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
 
 const topic = 'invoices'
 const poison = '<html>502 Bad Gateway</html>'
@@ -46,7 +47,7 @@ test('skips a poison record in at most four clicks, and replays from a record, i
   const messages = values.flatMap((list, partition) => list.map(value => ({ partition, value })))
   await producer.send({ topic, messages: messages.filter(it => it.partition === 0) })
   const move = (group: string, from: number | null, to: number, partition = 1) =>
-    app.call('groups.applyReset', { connection: 'local', group, moves: [{ topic, partition, from, to }] })
+    applyChange(app, { kind: 'groups.applyReset', group, moves: [{ topic, partition, from, to }] })
   const expectCommitted = async (groupId: string, expected: number[]) => {
     const [found] = await admin.fetchOffsets({ groupId, topics: [topic] })
     expect(found?.partitions.toSorted((a, b) => a.partition - b.partition).map(it => Number(it.offset))).toEqual(expected)

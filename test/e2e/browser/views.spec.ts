@@ -144,7 +144,7 @@ test('a random view has the same rows on screen, in Copy rows, in an export and 
     const { name, columns } = view
     const records = selectRecords(logs.get(topic) ?? [], choices)
     await test.step(`in ${choices.zone}: ${JSON.stringify(view)}`, async () => {
-      await app.call('saved.changeView', { before: null, after: view })
+      await app.call('saved.changeAnyView', { before: null, after: view })
       // A narrow list may drop the columns that identify a row.
       await page.setViewportSize({ width: 1_440, height: 900 })
       await showPage(page, `#/local/topic/${topic}/messages/view/${name}`)

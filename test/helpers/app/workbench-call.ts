@@ -1,3 +1,4 @@
+import { EventEmitter, on } from 'node:events'
 import { WebSocket } from 'ws'
 import { type ToMain, type ToWindow, webSocketProtocol } from '../../../src-main/contract/messages.ts'
 
@@ -5,6 +6,8 @@ export interface WorkbenchCalls {
   call(name: string, input?: unknown): Promise<unknown>
   /** The first item of a stream. */
   first(name: string, input?: unknown): Promise<unknown>
+  /** At most a thousand items. Leaving the loop cancels the stream. */
+  stream(name: string, input?: unknown): AsyncIterable<unknown>
   /** The last item of a stream that ends within a thousand items. */
   last(name: string, input?: unknown): Promise<unknown>
   /** The first thousand items of a stream, in an array that grows as they arrive. */
@@ -33,7 +36,23 @@ export async function connectWorkbench(address: string): Promise<WorkbenchCalls>
       })
       socket.send(JSON.stringify(make(id)))
     })
+  async function* stream(name: string, input?: unknown): AsyncGenerator<unknown, void> {
+    const opened = (id += 1)
+    const inbox = new EventEmitter()
+    answers.set(opened, message => inbox.emit('message', message))
+    socket.send(JSON.stringify({ kind: 'open', id: opened, name, input, credits: 1000 } satisfies ToMain))
+    try {
+      for await (const [message] of on(inbox, 'message') as AsyncIterable<[ToWindow]>) {
+        if (message.kind === 'end') return
+        if (message.kind === 'fail') throw new Error(`${message.failure.code}: ${message.failure.message}`)
+        if (message.kind === 'item') yield message.value
+      }
+    } finally {
+      socket.send(JSON.stringify({ kind: 'cancel', id: opened } satisfies ToMain))
+    }
+  }
   return {
+    stream,
     call: (name, input) => ask(number => ({ kind: 'call', id: number, name, input })),
     async first(name, input) {
       const asked = ask(number => ({ kind: 'open', id: number, name, input, credits: 1 }))
@@ -42,17 +61,11 @@ export async function connectWorkbench(address: string): Promise<WorkbenchCalls>
       socket.send(JSON.stringify({ kind: 'cancel', id: opened } satisfies ToMain))
       return item
     },
-    last: (name, input) =>
-      new Promise((resolve, reject) => {
-        let item: unknown
-        id += 1
-        answers.set(id, message => {
-          if (message.kind === 'item') item = message.value
-          else if (message.kind === 'end') resolve(item)
-          else if (message.kind === 'fail') reject(new Error(`${message.failure.code}: ${message.failure.message}`))
-        })
-        socket.send(JSON.stringify({ kind: 'open', id, name, input, credits: 1000 } satisfies ToMain))
-      }),
+    async last(name, input) {
+      let last: unknown
+      for await (const item of stream(name, input)) last = item
+      return last
+    },
     follow<Item>(name: string, input?: unknown) {
       const items: Item[] = []
       id += 1

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { expect } from 'vitest'
+import { assert, expect } from 'vitest'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
@@ -10,6 +10,8 @@ import { importRecords } from '../../../src-main/transfer/import/import.ts'
 import { scan } from '../../../src-main/records/search/scan-loop.ts'
 import type { WorkbenchInProcess } from './workbench-in-process.ts'
 import { openEmptyCheck } from './write-check.ts'
+import { applyChange } from './apply-change.ts'
+import { readGroupList, readTopics } from './watched-lists.ts'
 
 const text = (value: string) => ({ encoding: 'text' as const, text: value })
 const firstMs = 1_700_000_000_000
@@ -190,18 +192,15 @@ export async function walkSearchAndGroups(workbench: WorkbenchInProcess, bootstr
     firstMs + 1_000 * stepMs,
   )
   const moves = plan.rows.map(({ topic: name, partition, from, to }) => ({ topic: name, partition, from, to }))
-  const applied = await call('groups.applyReset', { connection, group, moves })
-  expect(applied.rows.map(row => row.after)).toEqual(moves.map(move => move.to))
-  await expect(call('groups.applyReset', { connection, group, moves })).rejects.toThrow(/new offsets since the preview/)
+  const reset = { kind: 'groups.applyReset', group, moves } as const
+  await applyChange(workbench, reset)
+  await expect(applyChange(workbench, reset)).rejects.toThrow(/new offsets since the preview/)
   const forward = await call('groups.planReset', { connection, group, target: { kind: 'shift', by: 7 } })
-  const second = await call('groups.applyReset', {
-    connection,
-    group,
-    moves: forward.rows.map(({ topic: name, partition, from, to }) => ({ topic: name, partition, from, to })),
-  })
-  const undone = await call('groups.applyReset', { connection, group, moves: [...second.undo] })
-  expect(undone.rows.map(row => row.after)).toEqual(moves.map(move => move.to))
+  const { undo } = await applyChange(workbench, { ...reset, moves: [...forward.rows] })
+  assert(undo.kind === 'possible')
+  await applyChange(workbench, undo.change)
   const detail = await call('groups.detail', { connection, group })
+  expect(detail.partitions.map(it => it.committed)).toEqual(moves.map(move => move.to))
   expect(detail.summary.totalLag).toBe(plan.rows.reduce((sum, row) => sum + row.lagAfter, 0))
   await walkTopicOffsets(workbench, topic)
 }
@@ -216,16 +215,18 @@ async function walkTopicOffsets(
   const plan = await call('groups.planReset', { connection, group, target, scope: [{ topic, partitions: [0] }] })
   expect(plan.rows).toMatchObject([{ topic, partition: 0, from: null }])
   const end = plan.rows[0]?.to ?? 0
-  await call('groups.applyReset', { connection, group, moves: [{ topic, partition: 0, from: null, to: end + 80 }] })
+  await applyChange(
+    { call, connection },
+    { kind: 'groups.applyReset', group, moves: [{ topic, partition: 0, from: null, to: end + 80 }] },
+  )
   const { summary, partitions } = await call('groups.detail', { connection, group })
   // The other two partitions have no commit, so the total lag is unknown.
   expect(summary).toMatchObject({ totalLag: null, pastEnd: { topic, partition: 0, records: 80, partitionCount: 1 } })
   expect(partitions.map(it => it.lag)).toEqual([-80, null, null])
-  const deleted = await call('groups.deleteOffsets', { connection, group, topic })
-  expect(deleted).toEqual({ topic, partitions: [{ partition: 0, offset: end + 80 }] })
-  await expect(call('groups.deleteOffsets', { connection, group, topic })).rejects.toThrow(
-    /no committed offsets for|not exist|not found/i,
-  )
+  const deletion = { kind: 'groups.deleteOffsets', group, topic } as const
+  const { differences } = await applyChange({ call, connection }, deletion)
+  expect(differences).toMatchObject([{ name: `${topic}-0`, before: String(end + 80), after: null }])
+  expect((await call('changes.plan', { connection, change: deletion })).differences).toEqual([])
 }
 
 /** The sample shop produces traffic and a group that lags, the lag stream reports it, and stopping removes everything. */
@@ -247,11 +248,11 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
     if (lags.some(lag => lag > 100)) abort.abort()
   }
   expect(Math.max(...lags)).toBeGreaterThan(100)
-  const { groups } = await call('groups.list', { connection })
+  const { groups } = await readGroupList({ stream, connection })
   expect(groups.map(group => group.group)).toEqual(expect.arrayContaining(['billing', 'fulfilment']))
   // A rate needs two samples, which can be seconds apart on a busy machine.
   const rate = async () => {
-    const { topics } = await call('topics.list', { connection })
+    const topics = await readTopics({ stream, connection })
     return topics.find(topic => topic.name === 'orders')?.recordsInPerSecond ?? 0
   }
   await expect.poll(rate).toBeGreaterThan(0)
@@ -270,6 +271,6 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
   expect(paid.rows.every(row => row.transaction === null && row.value?.decoder === 'avro')).toBe(true)
   await call('sampleShop.stop', { connection })
   // Other brokers may learn of the deletion a little later.
-  const left = async () => (await call('topics.list', { connection })).topics.map(topic => topic.name)
+  const left = async () => (await readTopics({ stream, connection })).map(topic => topic.name)
   await expect.poll(left).not.toContain('orders')
 }

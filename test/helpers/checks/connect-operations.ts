@@ -5,6 +5,8 @@ import type { FailureError } from '../../../src-main/contract/failure.ts'
 import { signIn } from '../data/recorded-connect.ts'
 import type { ConnectWorker } from '../data/recorded-connect.ts'
 import type { WorkbenchInProcess } from '../app/workbench-in-process.ts'
+import type { Change } from '../../../src-main/contract/calls/changes.ts'
+import { applyChange } from '../app/apply-change.ts'
 
 /** The content of `orders.txt` in the folder of the worker. The third line is not JSON. */
 export const orderLines = '{"id":1}\n{"id":2}\n{"id":3,\n{"id":4}\n'
@@ -18,6 +20,10 @@ const sink = {
   'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
   'value.converter.schemas.enable': 'false',
 }
+
+const createReader = { kind: 'connect.save', connector: 'reader', isNew: true, config: source } as const
+const sinkOffsets = [{ partition: '{"kafka_partition":0,"kafka_topic":"orders"}', offset: '{"kafka_offset":3}' }]
+const sourceOffsets = [{ partition: '{"filename":"orders.txt"}', offset: '{"position":9007199254740993}' }]
 
 interface Stage {
   readonly workbench: WorkbenchInProcess
@@ -34,13 +40,14 @@ const failureOf = (call: Promise<unknown>) =>
 
 /** Every operation of the Connect page, as the UI calls it. Runs against a real worker or its recording. */
 export async function runConnectOperations(stage: Stage): Promise<void> {
+  const names = Object.keys(steps)
   for (const [step, play] of Object.entries(steps)) {
     stage.worker.step = step
-    await play(toolsOf(stage))
+    await play(toolsOf(stage, names[names.indexOf(step) + 1]))
   }
 }
 
-function toolsOf({ workbench, worker, patienceMs }: Stage) {
+function toolsOf({ workbench, worker, patienceMs }: Stage, nextStep: string | undefined) {
   const { connection, call, folder } = workbench
   const on = (connector: string) => ({ connection, connector })
   const soon = <T>(ask: () => Promise<T>) => expect.poll(ask, { timeout: patienceMs, interval: 250 })
@@ -48,7 +55,13 @@ function toolsOf({ workbench, worker, patienceMs }: Stage) {
     const { state, tasks } = await call('connect.connector', on(connector))
     return [state, ...tasks.map(task => task.state)]
   }
-  return { connection, call, folder, worker, on, soon, states }
+  const failureOfChange = (change: Change) => failureOf(applyChange(workbench, change))
+  /** Must come last in its step. */
+  const apply = async (change: Change) => {
+    worker.stepAfterWrite = nextStep
+    await applyChange(workbench, change)
+  }
+  return { connection, call, folder, worker, on, soon, states, apply, failureOfChange }
 }
 
 const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Promise<void> | void>> = {
@@ -76,19 +89,16 @@ const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Prom
     const settings = { ...on('reader'), isNew: true, config: source }
     const refused = [
       call('connect.validate', settings),
-      call('connect.save', settings),
+      call('changes.apply', { connection, change: createReader, fingerprint: '' }),
       call('connect.control', { ...on('reader'), action: 'pause' }),
       call('connect.restartTask', { ...on('reader'), task: 0 }),
-      call('connect.delete', on('reader')),
-      call('connect.alterOffsets', { ...on('reader'), offsets: [{ partition: '{}', offset: null }] }),
-      call('connect.resetOffsets', on('reader')),
     ]
     for (const failure of await Promise.all(refused.map(failureOf))) expect(failure.code).toBe('READ_ONLY')
     expect(worker.requests).toHaveLength(before)
     await call('connections.update', { connection, readOnly: false })
   },
 
-  async 'wrong settings'({ call, on }) {
+  async 'wrong settings'({ call, on, failureOfChange }) {
     // The worker quotes the value that it cannot use.
     const wrong = { ...on('reader'), isNew: true, config: { ...source, 'batch.size': secret } }
     const { fields } = await call('connect.validate', wrong)
@@ -100,13 +110,16 @@ const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Prom
       },
     ])
     expect(fields.find(({ name }) => name === 'topic')).toMatchObject({ isRequired: true, isImportant: true })
-    expect((await failureOf(call('connect.save', wrong))).hint).toMatch(/Invalid value \[hidden\] for .* type INT$/)
+    expect((await failureOfChange({ ...createReader, config: wrong.config })).hint).toMatch(
+      /Invalid value \[hidden\] for .* type INT$/,
+    )
     const unknown = await failureOf(call('connect.validate', { ...wrong, config: { 'connector.class': 'Nope' } }))
     expect(unknown.hint).toBe('Failed to find any class that implements Connector and which name matches Nope')
   },
 
-  async 'create a source'({ call, on, soon, states }) {
-    await call('connect.save', { ...on('reader'), isNew: true, config: source })
+  'create a source': ({ apply }) => apply(createReader),
+
+  async 'the source is running'({ call, on, soon, states }) {
     await soon(() => states('reader')).toEqual(['RUNNING', 'RUNNING'])
     await soon(() => call('connect.offsets', on('reader'))).toEqual([
       { partition: '{"filename":"orders.txt"}', offset: '{"position":36}' },
@@ -117,13 +130,14 @@ const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Prom
     })
   },
 
-  async 'create it again'({ call, on }) {
-    const again = await failureOf(call('connect.save', { ...on('reader'), isNew: true, config: source }))
-    expect(again).toMatchObject({ code: 'REFUSED', hint: 'Connector reader already exists' })
+  async 'create it again'({ failureOfChange }) {
+    const again = await failureOfChange(createReader)
+    expect(again).toMatchObject({ code: 'REFUSED', message: 'A connector named reader already exists.' })
   },
 
-  async 'a sink fails'({ connection, call, on, soon, states }) {
-    await call('connect.save', { ...on('writer'), isNew: true, config: sink })
+  'create a sink': ({ apply }) => apply({ kind: 'connect.save', connector: 'writer', isNew: true, config: sink }),
+
+  async 'a sink fails'({ connection, call, on, soon, states, failureOfChange }) {
     await soon(() => states('writer')).toEqual(['RUNNING', 'FAILED'])
     expect((await call('connect.list', { connection }))?.connectors).toMatchObject([
       { name: 'reader', type: 'source', topics: ['orders'], group: null },
@@ -138,19 +152,21 @@ const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Prom
     expect((await call('connect.validate', { ...on('writer'), isNew: false, config })).fields.flatMap(it => it.errors)).toEqual(
       [],
     )
-    expect((await failureOf(call('connect.resetOffsets', on('writer')))).hint).toBe(
-      'Connectors must be in the STOPPED state before their offsets can be modified.',
+    expect((await failureOfChange({ kind: 'connect.resetOffsets', connector: 'writer' })).message).toBe(
+      'Offsets can only be changed while the connector is stopped.',
     )
     await call('connect.restartTask', { ...on('writer'), task: 0 })
     await call('connect.control', { ...on('writer'), action: 'restart-failed' })
   },
 
-  async 'stop the sink'({ call, on, soon, states }) {
+  async 'stop the sink'({ call, on, soon, states, apply }) {
     await call('connect.control', { ...on('writer'), action: 'stop' })
     await soon(() => states('writer')).toEqual(['STOPPED'])
-    const offsets = [{ partition: '{"kafka_partition":0,"kafka_topic":"orders"}', offset: '{"kafka_offset":3}' }]
-    await call('connect.alterOffsets', { ...on('writer'), offsets })
-    expect(await call('connect.offsets', on('writer'))).toEqual(offsets)
+    await apply({ kind: 'connect.alterOffsets', connector: 'writer', offsets: sinkOffsets })
+  },
+
+  async 'the sink has a new offset'({ call, on }) {
+    expect(await call('connect.offsets', on('writer'))).toEqual(sinkOffsets)
   },
 
   async 'resume after the record'({ call, on, soon, states }) {
@@ -159,31 +175,39 @@ const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Prom
     await soon(() => states('writer')).toEqual(['RUNNING', 'RUNNING'])
   },
 
-  async 'edit with a hidden secret'({ call, on, soon, states, worker }) {
+  async 'edit with a hidden secret'({ call, on, apply }) {
     const { config } = await call('connect.connector', on('reader'))
-    await call('connect.save', { ...on('reader'), isNew: false, config: { ...config, 'batch.size': '10' } })
+    await apply({ ...createReader, isNew: false, config: { ...config, 'batch.size': '10' } })
+  },
+
+  async 'the secret is kept'({ call, on, soon, states, worker }) {
     expect(worker.requests.findLast(request => request.startsWith('PUT'))).toContain(`"db.password":"${secret}"`)
     await call('connect.control', { ...on('reader'), action: 'restart' })
     await call('connect.control', { ...on('reader'), action: 'pause' })
     await soon(() => states('reader')).toEqual(['PAUSED', 'PAUSED'])
   },
 
-  async 'an offset of 64 bits'({ connection, call, on, soon, states }) {
+  async 'an offset of 64 bits'({ call, on, soon, states, apply }) {
     await call('connect.control', { ...on('reader'), action: 'stop' })
     await soon(() => states('reader')).toEqual(['STOPPED'])
-    const offsets = [{ partition: '{"filename":"orders.txt"}', offset: '{"position":9007199254740993}' }]
-    await call('connect.alterOffsets', { ...on('reader'), offsets })
-    expect(await call('connect.offsets', on('reader'))).toEqual(offsets)
-    const plan = await call('changes.plan', { connection, change: { kind: 'connect.resetOffsets', connector: 'reader' } })
-    expect(plan).toMatchObject({ blocked: null, undo: { change: { offsets } } })
+    await apply({ kind: 'connect.alterOffsets', connector: 'reader', offsets: sourceOffsets })
   },
 
-  async 'reset and delete'({ connection, call, on, soon }) {
-    await call('connect.resetOffsets', on('reader'))
+  async 'reset the offsets'({ connection, call, on, apply }) {
+    expect(await call('connect.offsets', on('reader'))).toEqual(sourceOffsets)
+    const change = { kind: 'connect.resetOffsets', connector: 'reader' } as const
+    expect((await call('changes.plan', { connection, change })).undo).toMatchObject({ change: { offsets: sourceOffsets } })
+    await apply(change)
+  },
+
+  async 'delete the source'({ call, on, apply }) {
     expect(await call('connect.offsets', on('reader'))).toEqual([])
-    await call('connect.delete', on('reader'))
+    await apply({ kind: 'connect.delete', connector: 'reader' })
+  },
+
+  async 'the source is gone'({ connection, call, soon, failureOfChange }) {
     await soon(async () => (await call('connect.list', { connection }))?.connectors.map(({ name }) => name)).toEqual(['writer'])
-    expect((await failureOf(call('connect.save', { ...on('reader'), isNew: false, config: source }))).code).toBe('NOT_FOUND')
+    expect((await failureOfChange({ ...createReader, isNew: false })).code).toBe('NOT_FOUND')
   },
 
   'what is on disk'({ folder }) {
@@ -211,7 +235,6 @@ const steps: Readonly<Record<string, (tools: ReturnType<typeof toolsOf>) => Prom
       'done: connector reader: offsets changed',
       'done: connector reader: offsets reset',
       'done: connector reader deleted',
-      'failed: connector reader changed',
     ])
   },
 }

@@ -10,6 +10,7 @@ import { fromLagPoint, toLinePoints } from '../../../src-renderer/charts/lag-poi
 import type { ClientEnv } from '../../../broker-core/client/client-options.ts'
 import { runCli } from '../app/run-cli.ts'
 import type { WorkbenchInProcess } from '../app/workbench-in-process.ts'
+import { readGroupList } from '../app/watched-lists.ts'
 
 /** Each of three brokers coordinates a third of the groups, and no other takes over. */
 export const lagClusterProperties = {
@@ -112,13 +113,13 @@ export class LagTable {
     // The command cannot know the groups of a coordinator that is down.
     for (const [name, lag] of Object.entries(list)) expect(printed[name] ?? 'unknown', name).toBe(lag)
     if (!/^\d+$/.test(expected)) expect(diagnosis?.verdict.tone).not.toBe('good')
-    const { missing } = await call('groups.list', { connection })
+    const { missing } = await readGroupList(this.#workbench)
     return [...missing, ...detail.missing, command.stderr, ...(diagnosis?.findings.map(it => it.id) ?? [])].join(' ').trim()
   }
 
   async #readSampledViews(group: string) {
     const { call, connection, stream } = this.#workbench
-    const { groups, lag } = await call('groups.list', { connection })
+    const { groups, lag } = await readGroupList(this.#workbench)
     const topic = groups.find(it => it.group === group)?.topics[0] ?? 'none'
     const line = (await call('groups.lagLines', { connection, max: 2_000 })).find(it => it.group === group)
     const point = line && toLinePoints(line).at(-1)

@@ -8,6 +8,9 @@ import { freePortRun } from '../system/free-ports.ts'
 import { newDataFolder, removeDataFolder } from '../app/serve-process.ts'
 import { steadyEnv } from '../waiting/steady-env.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../app/workbench-in-process.ts'
+import { applyChange } from '../app/apply-change.ts'
+import { readGroupList } from '../app/watched-lists.ts'
+import { tailRequest } from '../app/tail-request.ts'
 
 const connection = 'local'
 const polling = { timeout: 40_000, interval: 200 }
@@ -53,7 +56,7 @@ const sampleShop: Activity = async bench => {
 }
 
 const liveView: Activity = async bench => {
-  const tail = follow(bench, 'records.tail', { connection, topic: 'orders' })
+  const tail = follow(bench, 'topicSet.tail', tailRequest({ connection, topic: 'orders' }))
   const count = () => tail.items.filter(item => item.kind === 'rows').length
   await expect.poll(count, polling).toBeGreaterThan(0)
   return () => growsOrStops(count, () => tail.ending)
@@ -111,7 +114,7 @@ const timeline: Activity = async ({ call }) => {
   const texts = async () => (await call('timeline.window', everything())).events.map(it => it.text)
   // The creation of a topic would be combined with those of the shop into one event.
   const configure = async (topic: string) => {
-    await call('topics.alterConfig', { connection, topic, set: { 'retention.ms': '86400000' } })
+    await applyChange({ call }, { kind: 'topics.alterConfig', topic, set: { 'retention.ms': '86400000' } })
     await expect.poll(texts, polling).toContainEqual(expect.stringContaining(`Topic ${topic}: retention.ms`))
   }
   await configure('seeded')
@@ -125,10 +128,10 @@ const timeline: Activity = async ({ call }) => {
   }
 }
 
-const lagHistory: Activity = async ({ call }) => {
+const lagHistory: Activity = async ({ call, stream }) => {
   // Samples are stored only every 15 s, but the file begins with the time when sampling started.
   const stored = async () => (await call('groups.lagHistory', { ...everything(), group: 'billing' })).restartsAtMs
-  const sampledAtMs = async () => (await call('topics.lags', { connection })).asOfMs
+  const sampledAtMs = async () => (await readGroupList({ stream })).asOfMs
   await expect.poll(stored, polling).not.toEqual([])
   const startedMs = Date.now()
   return async () => {

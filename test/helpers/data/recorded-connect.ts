@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import { projectFolder } from '../app/serve-process.ts'
 
 /**
- * The responses of a Kafka Connect worker, by step of `connect-story.ts` and then by request. For equal requests, the last response wins.
+ * The responses of a Kafka Connect worker, by step of `connect-operations.ts` and then by request. For equal requests, the last response wins.
  */
 export type Recording = Record<string, Record<string, { readonly status: number; readonly body: string }>>
 
@@ -18,6 +18,8 @@ export interface ConnectWorker {
   readonly url: string
   /** The step that the next requests belong to. */
   step: string
+  /** The step that begins with the next write, so that a plan and its read-back get different responses. */
+  stepAfterWrite: string | undefined
   readonly requests: string[]
   close(): Promise<void>
 }
@@ -26,7 +28,9 @@ type Answer = (step: string, key: string, request: IncomingMessage, body: string
 
 async function serve(answer: Answer): Promise<ConnectWorker> {
   const server = createServer((request, response) => {
-    const { step } = worker
+    const { step, stepAfterWrite } = worker
+    if (stepAfterWrite !== undefined && request.method !== 'GET' && !request.url?.endsWith('/validate'))
+      Object.assign(worker, { step: stepAfterWrite, stepAfterWrite: undefined })
     void text(request).then(async body => {
       const user = Buffer.from(request.headers.authorization?.slice('Basic '.length) ?? '', 'base64').toString()
       const sender = user === `${signIn.username}:${signIn.password}` ? '' : 'stranger: '
@@ -40,6 +44,7 @@ async function serve(answer: Answer): Promise<ConnectWorker> {
   const worker: ConnectWorker = {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     step: '',
+    stepAfterWrite: undefined,
     requests: [],
     close: () => new Promise(resolve => server.close(() => resolve()).closeAllConnections()),
   }

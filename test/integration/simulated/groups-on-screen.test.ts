@@ -4,6 +4,7 @@ import type { GroupListPart, LagItem } from '../../../src-main/contract/views/gr
 import { GroupListBuilder } from '../../../src-renderer/bridge/group-list.ts'
 import { companyCluster } from '../../helpers/clusters/large-cluster/company-cluster.ts'
 import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const archiver = 'data-lake-archiver'
 const countBytes = (value: unknown): number => JSON.stringify(value).length
@@ -49,7 +50,7 @@ it('a large cluster sends the UI only what it shows, and what has changed', () =
     expect(new Set(marked.map(it => it.group))).toEqual(new Set(findings.flatMap(it => it.groups)))
 
     const [partCount, updateCount] = [parts.length, updates.length]
-    const { groups } = await call('groups.list', { connection })
+    const { groups } = await readGroupList({ stream, connection })
     await sleep(12_000)
     expect(countBytes(parts.slice(partCount))).toBeLessThan(2 * countBytes(groups))
     expect(parts.slice(partCount).flatMap(it => it.changed.filter(change => 'topics' in change))).toEqual([])

@@ -7,6 +7,8 @@ import { fetchTransactionList } from '../../../src-main/admin/transactions/open-
 import { text } from '../../helpers/clients/broker-requests.ts'
 import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 import { simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const oneBroker = { brokers: 1, properties: { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' } }
 
@@ -41,16 +43,19 @@ it('a transaction with old event times is only blocking once its producer has st
   }))
 
 it('shows an offset reset on the timeline, whichever client made it', () =>
-  simulateWorkbench(oneBroker, async ({ client, env, workbench: { call, connection }, waitFor }) => {
+  simulateWorkbench(oneBroker, async ({ client, env, workbench: { call, stream, connection }, waitFor }) => {
     const topic = 'rewound'
     const commit = (offset: number) => alterGroupOffsets(client, topic, [{ topic, partition: 0, offset }])
     await createTopics(client, [{ name: topic, partitions: 1 }])
     await commit(40)
     await call('connections.update', { connection, readOnly: false })
-    await call('groups.list', { connection })
+    await readGroupList({ stream, connection })
     const period = { connection, group: topic, fromMs: 0, toMs: env.clock.nowMs() + 3_600_000, max: 10, steps: 1 }
     const events = async () => (await call('timeline.window', period)).events.map(it => it.text)
-    await call('groups.applyReset', { connection, group: topic, moves: [{ topic, partition: 0, from: 40, to: 90 }] })
+    await applyChange(
+      { call, connection },
+      { kind: 'groups.applyReset', group: topic, moves: [{ topic, partition: 0, from: 40, to: 90 }] },
+    )
     await waitFor(async () => expect(await events()).toEqual(['Group rewound was reset 50 offsets forward, in 1 partition']))
     await commit(0)
     await waitFor(async () => expect(await events()).toContain('Group rewound moved 90 offsets back, in 1 partition'))

@@ -26,6 +26,7 @@ import type { Conditions } from '../../helpers/clusters/large-cluster/large-clus
 import { simulateLargeCluster, simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 import { epochMs } from '../../helpers/simulation/sim-clock.ts'
 import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const orders = { topic: 'orders', partition: 0 }
 const configs = { 'retention.ms': '86400000' }
@@ -100,10 +101,10 @@ it('the company has the promised size', () => {
 it('a workbench reports the lag and the loss of the model', () => {
   const topics = [{ name: 'orders', partitions: 4, start: () => 600 }]
   const groups = [{ name: 'billing', topics: ['orders'], behavior: 'lost-records' as const }]
-  return simulateLargeWorkbench({ topics, groups }, async ({ cluster, workbench: { call, connection }, waitFor }) => {
+  return simulateLargeWorkbench({ topics, groups }, async ({ cluster, workbench, waitFor }) => {
     expect(cluster.model.computeLag('billing')).toEqual({ lag: 1_600, lost: 2_000 })
     const expected = [{ lag: { kind: 'exact', records: 1_600 }, removed: 2_000 }]
-    await waitFor(async () => expect((await call('groups.list', { connection })).groups).toMatchObject(expected))
+    await waitFor(async () => expect((await readGroupList(workbench)).groups).toMatchObject(expected))
   })
 })
 

@@ -13,6 +13,7 @@ import {
   simulateLargeCluster,
   simulateLargeWorkbench,
 } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const link = { roundTripMs: 50, megabitsPerSecond: 10 }
 
@@ -37,7 +38,7 @@ describe("a group's verdict", () => {
   async function judge(others: Pick<LargeClusterOptions, 'topics' | 'groups'>) {
     const options = { link, topics: [...topics, ...others.topics], groups: [...groups, ...(others.groups ?? [])] }
     const verdicts: Record<string, unknown> = {}
-    await simulateLargeWorkbench(options, async ({ cluster, sleep, workbench: { call, stream, connection } }) => {
+    await simulateLargeWorkbench(options, async ({ cluster, sleep, workbench: { stream, connection } }) => {
       const raised = new Set<string>()
       for (let round = 0; round < 40; round++) {
         for await (const { findings } of stream('findings.watch', { connection }, new AbortController().signal)) {
@@ -46,7 +47,7 @@ describe("a group's verdict", () => {
         }
         await sleep(8_000)
       }
-      for (const group of (await call('groups.list', { connection })).groups.filter(it => names.includes(it.group))) {
+      for (const group of (await readGroupList({ stream, connection })).groups.filter(it => names.includes(it.group))) {
         const findings = [...raised].filter(it => it.startsWith(`${group.group} `)).map(it => it.split(' ')[1])
         const isRight = group.group !== 'billing' || knownRecords(group.lag) === cluster.model.computeLag('billing').lag
         const isLate = (group.lagMs ?? Number.NaN) > 30_000

@@ -4,6 +4,8 @@ import { range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
 import type { LargeCluster } from '../../helpers/clusters/large-cluster/large-cluster.ts'
 import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
+import { readGroupList, readTopics } from '../../helpers/app/watched-lists.ts'
 
 const nameTopic = (index: number): string => `topic-${String(index).padStart(3, '0')}`
 /** Just large enough for the budget to apply. Every partition has 900 records. */
@@ -37,7 +39,7 @@ it('reads the details of a topic on screen first, and those of the others within
     const shown = watched.topics.get(last)
     expect(shown).toMatchObject({ records: 9_000, cleanupPolicy: 'delete', hasGaps: false, sizeBytes: expect.any(Number) })
     expect(watched.topics.get(nameTopic(598))).toMatchObject({ records: null, sizeBytes: null })
-    expect((await call('topics.list', { connection })).missing).toEqual(['figures of 599 topics (not read yet)'])
+    expect([...watched.topics.values()].filter(it => it.records === null)).toHaveLength(599)
     expect(countBytes(cluster, 'DescribeProducers')).toBeLessThan(1_000)
 
     await waitFor(() => expect([...watched.topics.values()].filter(it => it.records === null)).toEqual([]), 100_000)
@@ -52,19 +54,19 @@ it('reads the details of a topic on screen first, and those of the others within
   }))
 
 it('answers calls about all topics without downloading their metadata again, and shows a change at once', () =>
-  simulateLargeWorkbench({ topics }, async ({ cluster, workbench: { call, stream, connection } }) => {
+  simulateLargeWorkbench({ topics }, async ({ cluster, workbench: { call, stream, connection }, waitFor }) => {
     await call('connections.update', { connection, readOnly: false })
-    await call('topics.lags', { connection })
+    await readTopics({ stream, connection })
     cluster.resetTraffic()
     expect(await call('cluster.overview', { connection })).toMatchObject({ topicCount: 600, partitionCount: 6_000 })
-    expect((await call('topics.list', { connection })).topics).toHaveLength(600)
+    expect(await readTopics({ stream, connection })).toHaveLength(600)
     await call('topics.planLayout', { connection, partitions: 1, replicationFactor: 1 })
     for await (const [health] of stream('health.watch', { connections: [connection] }, new AbortController().signal)) {
       expect(health?.figures).toMatchObject({ topicCount: 600, brokersTotal: 3 })
       break
     }
-    await call('topics.delete', { connection, topics: [last] })
-    expect((await call('topics.list', { connection })).topics).toHaveLength(599)
+    await applyChange({ call, connection }, { kind: 'topics.delete', topics: [last] })
+    await waitFor(async () => expect(await readTopics({ stream, connection })).toHaveLength(599), 2_000)
     expect(countBytes(cluster, 'Metadata')).toBeLessThan(10_000)
   }))
 
@@ -80,16 +82,14 @@ const manyGroups = {
 }
 
 it('asks the cluster for the consumers of a topic that is about to be deleted', () =>
-  simulateLargeWorkbench(manyGroups, async ({ cluster, workbench: { call, connection }, sleep }) => {
-    await call('topics.lags', { connection })
+  simulateLargeWorkbench(manyGroups, async ({ cluster, workbench: { call, stream, connection }, sleep }) => {
+    await readGroupList({ stream, connection })
     await sleep(2_000)
     cluster.model.setGroup({ name: 'new', topics: ['payments'] })
-    expect(await call('topics.checkConsumers', { connection, topics: ['payments', 'unused'] })).toEqual({
-      topics: [
-        { topic: 'payments', groups: ['group-1199', 'new'] },
-        { topic: 'unused', groups: [] },
-      ],
-    })
+    const describeDeletion = async (topic: string) =>
+      JSON.stringify((await call('changes.plan', { connection, change: { kind: 'topics.delete', topics: [topic] } })).effects)
+    expect(await describeDeletion('payments')).toMatch(/new is consuming payments.*group-1199 has committed offsets/)
+    expect(await describeDeletion('unused')).not.toMatch(/group-|unknown/)
   }))
 
 it('says that groups are missing until all have been read, and then sends only changes', () =>

@@ -20,6 +20,7 @@ import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/sim
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
 import { simulate, type Simulated } from '../../helpers/simulation/simulated-cluster.ts'
 import { playWithWorkbench, waitForRealWork } from '../../helpers/simulation/simulated-workbench.ts'
+import { readPastLag } from '../../helpers/app/read-past-lag.ts'
 
 const topic = 'orders'
 const offsetsTopic = '__consumer_offsets'
@@ -122,8 +123,7 @@ function connect({ cluster, env, sleep }: Simulated, play: (latecomer: Latecomer
   return playWithWorkbench(cluster.bootstrap, { ...env, network }, workbench =>
     play({
       ...workbench,
-      rebuild: (group, range, bytesMax) =>
-        workbench.call('groups.pastLag', { connection: workbench.connection, group, ...range, bytesMax }),
+      rebuild: (group, range, bytesMax) => readPastLag(workbench, { group, ...range, bytesMax }),
       async disconnect(durationMs) {
         isOffline = true
         await sleep(durationMs)
@@ -344,10 +344,10 @@ it('keeps a watched loss and stall if the commits are denied, and says that it c
 
 it('draws the produce rate right after connecting to a large cluster that hides its offsets topic', () => {
   const spec = companyCluster(0.05)
-  return simulateLargeWorkbench(spec, async ({ workbench: { call, connection }, env, sleep }) => {
+  return simulateLargeWorkbench(spec, async ({ workbench, env, sleep }) => {
     await sleep(15_000)
     const toMs = Math.floor(env.clock.nowMs())
-    const past = await call('groups.pastLag', { connection, group: spec.groups.at(-1)?.name ?? '', fromMs: toMs - 5_000, toMs })
+    const past = await readPastLag(workbench, { group: spec.groups.at(-1)?.name ?? '', fromMs: toMs - 5_000, toMs })
     expect(listReasons(past)).toEqual(['hidden'])
     expect(past.history.samples.at(-1)?.appendedPerSecond).toBeTypeOf('number')
     expect(env.clock.nowMs() - toMs).toBeLessThan(5_000)

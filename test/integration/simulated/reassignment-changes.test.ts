@@ -5,6 +5,7 @@ import type { Change } from '../../../src-main/contract/calls/changes.ts'
 import { getEffectLevel } from '../../../src-main/contract/views/changes.ts'
 import { describeTopic, leaderPort, produceTo } from '../../helpers/clients/broker-requests.ts'
 import { type SimulatedWorkbench, simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
 
 const topic = 'orders'
 const rate = 'follower.replication.throttled.rate'
@@ -19,11 +20,7 @@ async function startMove({ workbench: { call, connection }, client, talk, port, 
   const setRate = (name: string, value: string) =>
     alterConfigs(client, { type: 'broker', name }, [{ name: rate, operation: 'set', value }])
   const plan = (change: Change) => call('changes.plan', { connection, change })
-  async function apply(change: Change) {
-    const result = await call('changes.apply', { connection, change, fingerprint: (await plan(change)).fingerprint })
-    expect(result).toMatchObject({ outcome: 'applied', problems: [] })
-    return result.plan
-  }
+  const apply = (change: Change) => applyChange({ call, connection }, change)
   async function dump() {
     const brokers = ['1', '2', '3'].map(name => ({ type: 'broker' as const, name }))
     const described = await describeConfigs(client, [...brokers, { type: 'topic', name: topic }])
@@ -104,15 +101,15 @@ it('warns if the throttle is below the produce rate, and otherwise states the du
     expect(await describeMove(500_000)).toContain('at this throttle and the recent produce rate')
   }))
 
-it('does not end a move without a plan while no original replica is in sync', () =>
+it('warns of ending a move while no original replica is in sync', () =>
   simulateWorkbench({ brokers: 5 }, async sim => {
     const { call, connection } = sim.workbench
     await startMove(sim)
     for (const id of [1, 2]) sim.kill(id)
     const moves = [{ topic, partition: 0, replicas: [1, 2] }]
     await sim.waitFor(async () => expect((await call('topics.detail', { connection, topic })).partitions[0]?.leader).toBe(-1))
-    await expect(call('topics.reassign', { connection, moves })).rejects.toThrow('could lose records')
-    expect(await listReassignments(sim.client)).toHaveLength(1)
+    const { effects } = await call('changes.plan', { connection, change: { kind: 'topics.reassign', moves } })
+    expect(effects.map(effect => effect.text).join()).toContain('records may be lost')
   }))
 
 it('reports its throttle while the connection is read-only or a broker is down, and restores it afterwards', () =>
@@ -144,7 +141,7 @@ it('warns before undoing a move in a topic that has been recreated', () =>
     const undo = { connection, change: moveTo([1, 2]), undoId: result.outcome === 'stale' ? undefined : result.undoId }
     const readEffects = async () => (await call('changes.plan', undo)).effects.map(effect => effect.text).join()
     expect(await readEffects()).not.toContain('recreated')
-    await call('topics.delete', { connection, topics: [topic] })
+    await applyChange({ call, connection }, { kind: 'topics.delete', topics: [topic] })
     await sleep(1_000)
     await create()
     expect(await readEffects()).toContain('recreated')

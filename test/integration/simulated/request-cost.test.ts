@@ -4,16 +4,16 @@ import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { fetchTransactionList } from '../../../src-main/admin/transactions/open-transactions.ts'
 import { describeGroupsInBatches } from '../../../src-main/cli/kafka/groups/read-groups.ts'
 import { fetchLagsOfGroups, sumPartitionLags } from '../../../src-main/cli/own/lag/fetch-lags.ts'
-import { searchCalls } from '../../../src-main/contract/calls/search.ts'
 import { knownRecords } from '../../../src-main/contract/lag.ts'
-import type { TraceItem } from '../../../src-main/contract/views/search.ts'
+import type { ScanItem } from '../../../src-main/contract/views/search.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import { readCommits } from '../../../src-main/monitoring/record-history/read-commits.ts'
-import { traceTopics } from '../../../src-main/records/trace/trace-topics.ts'
+import { scanTopicSet } from '../../../src-main/records/search/scan-loop.ts'
 import { startSampler } from '../../../src-main/sampling/cluster-sampler.ts'
 import { createKafkaProbe } from '../../../src-main/sampling/polling/kafka-probe.ts'
 import { type GroupSpec, range } from '../../helpers/clusters/large-cluster/cluster-model.ts'
 import { simulateLargeCluster, simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
+import { topicSetCalls } from '../../../src-main/contract/calls/topic-set.ts'
 
 const { signal } = new AbortController()
 const listTopics = (count: number, partitions = 2) => range(count).map(index => ({ name: `events-${index}`, partitions }))
@@ -105,19 +105,18 @@ it.for([60_000, null])('a search of all topics spends no requests on those witho
     await simulateLargeCluster(
       { topics },
       async ({ client, cluster, env }) => {
-        const request = searchCalls['trace.follow'].input.parse({
+        const request = topicSetCalls['topicSet.scan'].input.parse({
           connection: 'any',
-          text: 'needle',
-          fromMs: rangeMs && env.clock.nowMs() - rangeMs,
-          topics: [...topics.map(it => it.name), 'missing'],
+          filter: { kind: 'text', text: 'needle' },
+          start: rangeMs === null ? { kind: 'oldest' } : { kind: 'time', timestampMs: env.clock.nowMs() - rangeMs },
+          topics: { kind: 'names', names: [...topics.map(it => it.name), 'missing'] },
         })
-        const items: TraceItem[] = []
+        const items: ScanItem[] = []
         const createDecoding = (topic: string) => newDecoding({ topic, key: 'auto', value: 'auto' })
-        await traceTopics({ client, request, createDecoding, signal, emit: item => items.push(item) })
-        const read = items.filter(it => it.kind === 'read')
-        expect(read).toHaveLength(count + 2)
-        expect(read.filter(it => it.records > 0).map(it => it.topic)).toEqual(['busy'])
-        expect(read.filter(it => it.coverage.gaps.length > 0).map(it => it.topic)).toEqual(['missing'])
+        await scanTopicSet({ client, request, createDecoding, signal, emit: item => items.push(item) })
+        const done = items.find(it => it.kind === 'done')
+        expect(done).toMatchObject({ topicCount: count + 2, coverage: { gaps: [{ topic: 'missing' }] } })
+        expect(done?.scanned).toBeGreaterThan(0)
         requests.push(cluster.traffic('ListOffsets').requests)
       },
       setImmediate,

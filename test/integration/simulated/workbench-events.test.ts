@@ -5,6 +5,8 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { caughtUp, portsIn } from '../../helpers/waiting/caught-up.ts'
 import { startConsuming } from '../../helpers/clients/consuming-program.ts'
 import { type SimulatedWorkbench, simulateWorkbench } from '../../helpers/simulation/simulated-workbench.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const topic = 'watched'
 
@@ -27,9 +29,9 @@ const startMember = (client: KafkaClient) =>
 describe('events that the sampler found', () => {
   it('reports the rebalances of a group: who joined, who left, which partitions moved', () =>
     simulateWithTopic(async ({ workbench, client, waitFor }) => {
-      const { call, stream, connection } = workbench
-      // The first round only records the current state. The call may answer before its end.
-      await waitFor(async () => expect((await call('groups.list', { connection })).asOfMs).toBeGreaterThan(0))
+      const { stream, connection } = workbench
+      // The first poll only records the current state.
+      await readGroupList(workbench)
       const first = startMember(client)
       const abort = new AbortController()
       const reasons: string[] = []
@@ -50,25 +52,22 @@ describe('events that the sampler found', () => {
     }))
 
   it('reports a new topic, and a killed broker: elections, in-sync replicas, the broker itself', () =>
-    simulateWithTopic(async ({ workbench, kill, start, waitFor }) => {
-      const { call, stream, connection } = workbench
-      const abort = new AbortController()
-      const texts: string[] = []
-      const reading = (async () => {
-        for await (const events of stream('cluster.events', { connection }, abort.signal))
-          texts.push(...events.map(it => it.text))
-      })()
+    simulateWithTopic(async ({ workbench, env, kill, start, waitFor }) => {
+      const { call, connection } = workbench
+      const expectEvent = (text: RegExp) =>
+        waitFor(async () => {
+          const { events } = await call('timeline.window', { connection, fromMs: 0, toMs: Math.ceil(env.clock.nowMs()) })
+          expect(events.map(it => it.text)).toContainEqual(expect.stringMatching(text))
+        })
+      await readGroupList(workbench)
       await call('topics.create', { connection, topic: 'made-later', partitions: 1 })
-      await waitFor(() => expect(texts).toContain('topic made-later was created with 1 partitions'))
+      await expectEvent(/^Topic made-later was created/)
       kill(1)
-      await waitFor(() => expect(texts).toContain('broker 1 went down'))
-      // The partition may be seen without a leader first.
-      await waitFor(() => expect(texts).toContainEqual(expect.stringMatching(new RegExp(`^${topic}-0: leader (1|none) → [23]$`))))
-      await waitFor(() => expect(texts).toContainEqual(expect.stringMatching(`^${topic}-0: broker 1 is out of sync`)))
+      await expectEvent(/^Broker 1 went down/)
+      await expectEvent(new RegExp(`^${topic}-0: leader (1|none) → [23]$`))
+      await expectEvent(new RegExp(`^${topic}-0: broker 1 is out of sync`))
       await start(1)
-      await waitFor(() => expect(texts).toContain('broker 1 came up'))
-      abort.abort()
-      await reading
+      await expectEvent(/^Broker 1 went down and came back/)
     }))
 
   it('previews the assignment of a new topic over the running brokers, and creates it that way', () =>
@@ -90,18 +89,18 @@ describe('events that the sampler found', () => {
       const { call, stream, connection } = workbench
       await call('topics.create', { connection, topic: 'laid-out', partitions: 3 })
       await call('topics.config', { connection, topic })
-      await call('topics.alterConfig', { connection, topic, set: { 'retention.ms': '1000' } })
-      await call('topics.delete', { connection, topics: ['laid-out', 'never-there'] })
+      await applyChange(workbench, { kind: 'topics.alterConfig', topic, set: { 'retention.ms': '1000' } })
+      await applyChange(workbench, { kind: 'topics.delete', topics: ['laid-out'] })
       const abort = new AbortController()
       const entries: string[] = []
       for await (const entry of stream('connections.audit', { connection }, abort.signal)) {
-        entries.push(`${entry.call} ${entry.target}: ${entry.outcome} ${entry.kafkaError ?? ''}`.trim())
+        entries.push(`${entry.call} ${entry.target}: ${entry.outcome}`)
         if (entry.call === 'topics.delete') abort.abort()
       }
       expect(entries.slice(-3)).toEqual([
         'topics.create topic laid-out, 3 partitions: done',
         `topics.alterConfig topic ${topic}: retention.ms: done`,
-        'topics.delete topics laid-out and never-there: failed UNKNOWN_TOPIC_OR_PARTITION',
+        'topics.delete topics laid-out: done',
       ])
     }))
 })

@@ -25,6 +25,7 @@ import { emptyWorkbench, failedStep, roundTrip } from '../../helpers/clusters/tu
 import { readTlsFixture } from '../../helpers/data/tls-fixtures.ts'
 import { scratchFolder } from '../../helpers/system/scratch-folder.ts'
 import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.ts'
+import { tailRequest } from '../../helpers/app/tail-request.ts'
 
 const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
 const loginModule = 'com.sun.security.auth.module.Krb5LoginModule required'
@@ -230,7 +231,7 @@ function followEvents({ stream }: WorkbenchInProcess, connection: string): reado
   const seen: unknown[] = []
   const input = { connection, topic: 'events', partitions: null, isolation: 'read-uncommitted', from: [1] } as const
   async function follow(): Promise<void> {
-    for await (const item of stream('records.tail', input, stop.signal)) {
+    for await (const item of stream('topicSet.tail', tailRequest(input), stop.signal)) {
       if (item.kind === 'rows') seen.push(...item.rows.map(row => row.value?.text))
       if (item.kind === 'failure') seen.push(item.message)
     }

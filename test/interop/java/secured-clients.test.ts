@@ -11,6 +11,7 @@ import { apacheKafkaMissing } from '../../helpers/clusters/apache-kafka.ts'
 import { kcat, kcatPath } from '../../helpers/clients/kcat.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../../helpers/app/workbench-in-process.ts'
 import { compileJava } from '../../helpers/clients/kafka-jars.mjs'
+import { applyChange } from '../../helpers/app/apply-change.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`secured-clients: ${missing}\n`)
@@ -165,18 +166,19 @@ describe.runIf(missing === undefined)('clients on a secured cluster', () => {
   })
 
   it('Java reads a password with quotes from the file, and is refused during faults of the certificate', async () => {
-    await bench.call('access.setPassword', { ...local, user: 'app', password })
+    await applyChange(bench, { kind: 'access.setPassword', user: 'app', password })
     expect(await java('write', '')).toEqual(['ok'])
-    await bench.call('local.rehearse', { mishap: { kind: 'expired-certificate' } })
+    await bench.call('faults.add', { ...local, fault: { certificate: 'expired' } })
     expect(await java('write', '')).toEqual([expect.stringMatching(/CertificateExpiredException/)])
-    await bench.call('local.rehearse', { mishap: { kind: 'wrong-host-name' } })
+    await bench.call('faults.clear', local)
+    await bench.call('faults.add', { ...local, fault: { certificate: 'wrong-host' } })
     expect(await java('write', '')).toEqual([expect.stringMatching(/No subject alternative names/)])
-    await bench.call('local.rehearse', { mishap: null })
+    await bench.call('faults.clear', local)
   })
 
   async function allowOnly(permissions: readonly PermissionView[]): Promise<void> {
-    await bench.call('access.changeRules', { ...local, remove: [...((await bench.call('access.read', local)).rules ?? [])] })
-    await bench.call('access.changeRules', { ...local, add: [...permissions] })
+    await applyChange(bench, { kind: 'access.changeRules', remove: [...((await bench.call('access.read', local)).rules ?? [])] })
+    await applyChange(bench, { kind: 'access.changeRules', add: [...permissions] })
   }
 
   it('what was learned from a transactional Java application is enough, and each entry is needed', async () => {

@@ -9,6 +9,8 @@ import { text } from '../../helpers/clients/broker-requests.ts'
 import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
 import { slowPolling, readGroupVerdict, readTopicVerdict } from '../../helpers/app/verdicts.ts'
 import { openWorkbenchOn } from '../../helpers/app/workbench-in-process.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
+import { readGroupList } from '../../helpers/app/watched-lists.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`share-groups: ${missing}; no share group is looked at\n`)
@@ -54,7 +56,7 @@ it.skipIf(missing !== undefined).each([
   await expect
     .poll(acceptAllBut(kept), { ...slowPolling, timeout: 120_000 })
     .toMatch(/ has not accepted labels-0 @ \d+ for \d+ s\. The partition has a lag of 1 record\. The brokers do not report/)
-  const listed = async () => (await call('groups.list', { connection })).groups
+  const listed = async () => (await readGroupList(bench)).groups
   await expect.poll(listed, slowPolling).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
   await expect.poll(() => readTopicVerdict(bench, topic), slowPolling).toMatch(/ has not accepted labels-0 @ \d+ for /)
 
@@ -64,10 +66,10 @@ it.skipIf(missing !== undefined).each([
   expect(await call('groups.inFlight', { connection, group })).toBeNull()
   const { rows } = await call('groups.planReset', { connection, group, target: { kind: 'earliest' } })
   const moves = rows.map(({ partition, from, to }) => ({ topic, partition, from, to }))
-  expect((await call('groups.applyReset', { connection, group, moves })).rows).toMatchObject([
-    { before: kept, after: 0, error: null },
+  expect((await applyChange(bench, { kind: 'groups.applyReset', group, moves })).differences).toMatchObject([
+    { before: String(kept), after: '0' },
   ])
   const setting = { name: 'share.delivery.count.limit', value: '3' }
-  await call('groups.changeSetting', { connection, group, ...setting })
+  await applyChange(bench, { kind: 'groups.changeSetting', group, ...setting })
   await expect.poll(() => call('groups.settings', { connection, group }), slowPolling).toContainEqual({ ...setting, isOwn: true })
 })

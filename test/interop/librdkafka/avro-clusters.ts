@@ -13,6 +13,7 @@ import type { WorkbenchCalls } from '../../helpers/app/workbench-call.ts'
 import { createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
 import { createInMemoryRegistry } from '../../helpers/fakes/in-memory-registry.ts'
 import { program, pythonPath } from './python.ts'
+import { applyChange } from '../../helpers/app/apply-change.ts'
 
 /** The committed offset also determines the number of records, so every cluster has another lag. */
 export const datasets = {
@@ -86,7 +87,11 @@ export async function fillCluster(name: ClusterName, { bootstrap, registry, regi
     await producer.send({ topic, messages })
   }
   await producer.disconnect()
-  await ui.call('groups.applyReset', { group, moves: [{ topic: 'events', partition: 0, from: null, to: committedOffset }] })
+  await applyChange(ui, {
+    kind: 'groups.applyReset',
+    group,
+    moves: [{ topic: 'events', partition: 0, from: null, to: committedOffset }],
+  })
 }
 
 /** A registry that belongs to no app. With `isDown`, it hangs up on every request. */

@@ -9,6 +9,7 @@ import type { Stall } from '../../../src-main/contract/views/groups.ts'
 import { rebuildHistory } from '../../../src-main/sampling/past-lag/rebuild-history.ts'
 import { simulate } from '../../helpers/simulation/simulated-cluster.ts'
 import { playWithWorkbench, waitForRealWork } from '../../helpers/simulation/simulated-workbench.ts'
+import { readPastLag } from '../../helpers/app/read-past-lag.ts'
 
 const topic = 'orders'
 const properties = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
@@ -79,8 +80,8 @@ async function simulateIncident({ producer: mode, witness, isOngoing, isOutage }
     }
     const request = { group: 'billing', fromMs, toMs: Math.floor(env.clock.nowMs()), bytesMax: null }
     const { stalls } = await rebuildHistory(client, request, signal)
-    await playWithWorkbench(cluster.bootstrap, env, async ({ call, connection }) => {
-      const account = await call('groups.pastLag', { connection, ...request })
+    await playWithWorkbench(cluster.bootstrap, env, async ({ call, stream, connection }) => {
+      const account = await readPastLag({ stream, connection }, request)
       const diagnose = () => call('findings.group', { connection, group: 'billing' })
       for (let poll = 0; poll < (isOngoing ? 2 : 0); poll++) {
         await diagnose()

@@ -98,33 +98,43 @@ describe('calls that change another cluster', () => {
 
   it('are recorded with their target and outcome, and return the same result', async () => {
     const bridge = audited({
-      'topics.delete': () => Promise.resolve([{ name: 'x', error: null, message: null }]),
-      'topics.empty': () => Promise.reject(new KafkaClientError('TOPIC_AUTHORIZATION_FAILED', { topic: 'x' })),
+      'topics.electLeaders': () => Promise.resolve([{ name: 'x', error: null, message: null }]),
+      'topics.create': () => Promise.reject(new KafkaClientError('TOPIC_AUTHORIZATION_FAILED', { topic: 'x' })),
     })
     const topics = ['x', 'y', 'z', 'last']
-    expect(await bridge.call('topics.delete', { connection: 'p', topics })).toEqual([{ name: 'x', error: null, message: null }])
-    await expect(bridge.call('topics.empty', { connection: 'p', topic: 'x' })).rejects.toThrow('Topic authorization failed')
+    expect(await bridge.call('topics.electLeaders', { connection: 'p', topics })).toEqual([
+      { name: 'x', error: null, message: null },
+    ])
+    await expect(bridge.call('topics.create', { connection: 'p', topic: 'x', partitions: 1 })).rejects.toThrow(
+      'Topic authorization failed',
+    )
     expect(recorded).toMatchObject([
-      { call: 'topics.delete', target: 'topics x, y, z and last', outcome: 'done', connectionName: 'Prod', kafkaError: null },
-      { call: 'topics.empty', outcome: 'failed', kafkaError: 'TOPIC_AUTHORIZATION_FAILED' },
+      {
+        call: 'topics.electLeaders',
+        target: 'topics x, y, z and last',
+        outcome: 'done',
+        connectionName: 'Prod',
+        kafkaError: null,
+      },
+      { call: 'topics.create', outcome: 'failed', kafkaError: 'TOPIC_AUTHORIZATION_FAILED' },
     ])
   })
 
   it('count as failed if one of several changes was rejected', async () => {
     const bridge = audited({
-      'topics.delete': () => Promise.resolve([{ error: null }, { error: 'INVALID_TOPIC_EXCEPTION' }]),
+      'topics.electLeaders': () => Promise.resolve([{ error: null }, { error: 'INVALID_TOPIC_EXCEPTION' }]),
     })
-    await bridge.call('topics.delete', { connection: 'p', topics: ['x', 'y'] })
+    await bridge.call('topics.electLeaders', { connection: 'p', topics: ['x', 'y'] })
     expect(recorded).toMatchObject([{ outcome: 'failed', message: '1 of 2 failed', kafkaError: 'INVALID_TOPIC_EXCEPTION' }])
   })
 
   it('are not recorded for the local cluster, nor if they only read or validate', async () => {
     const bridge = audited({
-      'topics.delete': () => Promise.resolve([]),
+      'topics.electLeaders': () => Promise.resolve([]),
       'topics.create': () => Promise.resolve(null),
       'topics.config': () => Promise.resolve([]),
     })
-    await bridge.call('topics.delete', { connection: 'local', topics: ['x'] })
+    await bridge.call('topics.electLeaders', { connection: 'local', topics: ['x'] })
     await bridge.call('topics.config', { connection: 'p', topic: 'x' })
     const request = {
       connection: 'p',

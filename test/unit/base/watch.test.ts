@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { feed, snapshotThenUpdates, watched } from '../../../src-main/base/scheduling/watch.ts'
+import { feed, watched } from '../../../src-main/base/scheduling/watch.ts'
 
 describe('watched', () => {
   it('yields the current value immediately, then the latest: a slow reader skips intermediate values', async () => {
@@ -30,17 +30,4 @@ describe('feed', () => {
     abort.abort()
     expect((await reader.next()).done).toBe(true)
   })
-})
-
-it('yields the retained items immediately, then each new one once, even when the feed is full', async () => {
-  const source = feed<number>(3)
-  for (let item = 1; item <= 5; item += 1) source.push(item)
-  const abort = new AbortController()
-  const items = snapshotThenUpdates(source, abort.signal, item => item !== 6)
-  expect((await items.next()).value).toEqual([3, 4, 5])
-  source.push(6)
-  source.push(7)
-  expect((await items.next()).value).toEqual([7])
-  abort.abort()
-  expect((await items.next()).done).toBe(true)
 })

@@ -1,11 +1,5 @@
 import { expect, it } from 'vitest'
-import {
-  type AnySavedView,
-  type ListSettings,
-  savedView,
-  type SavedView,
-  topicSetView,
-} from '../../../src-main/contract/calls/saved.ts'
+import { type AnySavedView, savedView, topicSetView } from '../../../src-main/contract/calls/saved.ts'
 import { changeSaved } from '../../../src-main/settings/saved-changes.ts'
 import { parseSaved } from '../../../src-main/settings/saved-format.ts'
 
@@ -148,18 +142,4 @@ it.each<AnySavedView>([
     expect([...views, ...topicSetViews]).toContainEqual(view)
     expect(change(text, view, null)).toBe(original)
   }
-})
-
-it("keeps the settings of format 7 through a released call's changes", () => {
-  const plain = savedView.parse({ name: 'New', topic: 'orders' })
-  const settings: ListSettings = { live: 'only-new', hiddenColumns: ['partition'] }
-  const text = change(withLyon, null, { ...plain, ...settings })
-  const changeAsReleased = (before: SavedView, after: SavedView | null) =>
-    changeSaved(text, { list: 'views', before, after, keepsListSettings: true })
-  expect(changeAsReleased(lyon, { ...lyon, name: 'Nice' })).toBe(text.replace('Lyon', 'Nice'))
-  expect(changeAsReleased(plain, { ...plain, name: 'Old' })).toBe(text.replace('New', 'Old'))
-  const edited = { ...plain, from: '-1h', columns: ['key'] }
-  expect(parseSaved(changeAsReleased(plain, edited)).views[1]).toEqual({ ...edited, live: true })
-  expect(changeAsReleased(plain, null)).toBe(withLyon)
-  expect(() => changeAsReleased(edited, null)).toThrow('has changed in the file')
 })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isTraceHeader, spanHeaders, parseTraceSpan, parseTraceId } from '../../../src-main/shared/fields/trace-headers.ts'
+import { isTraceHeader, parseTraceId } from '../../../src-main/shared/fields/trace-headers.ts'
 
 const trace = '4bf92f3577b34da6a3ce929d0e0e4736'
 
@@ -13,22 +13,19 @@ it.each([
   ['correlation-id', 'c-77', undefined],
 ])('finds the trace in %s: %s', (name, text, expected) => expect(parseTraceId(name, text)).toBe(expected))
 
-const spanIn = (headers: Partial<Record<(typeof spanHeaders)[number], string>>) =>
-  parseTraceSpan(spanHeaders.map(name => headers[name] ?? null))
-
-it('finds the span that produced a record, and its parent if a header names it', () => {
-  expect(spanIn({ traceparent: `00-${trace}-00f067aa0ba902b7-01` })).toEqual({ id: '00f067aa0ba902b7', parentId: null })
-  expect(spanIn({ b3: `${trace}-00f067aa0ba902b7-1-05e3ac9a4f6e3b90` })).toEqual({
-    id: '00f067aa0ba902b7',
-    parentId: '05e3ac9a4f6e3b90',
-  })
-  expect(spanIn({ 'X-B3-SpanId': 'b7', 'X-B3-ParentSpanId': 'a1' })).toEqual({ id: 'b7', parentId: 'a1' })
-  expect(spanIn({ 'uber-trace-id': 'a3:b7:0:1' })).toEqual({ id: 'b7', parentId: null })
-  expect(spanIn({ b3: '0' })).toBeNull()
-})
-
 it('tells the headers of tracers from those of the application', () => {
-  const tracing = [...spanHeaders, 'tracestate', 'ce_traceparent', 'X-B3-Sampled', 'x-datadog-trace-id', 'X-Amzn-Trace-Id']
+  const tracing = [
+    'traceparent',
+    'b3',
+    'X-B3-SpanId',
+    'x-b3-parentspanid',
+    'uber-trace-id',
+    'tracestate',
+    'ce_traceparent',
+    'X-B3-Sampled',
+    'x-datadog-trace-id',
+    'X-Amzn-Trace-Id',
+  ]
   const others = ['baggage', 'correlation-id', 'kafka_dlt-exception-stacktrace', 'b3x', 'ce_id', '']
   expect([...tracing, ...others].filter(isTraceHeader)).toEqual(tracing)
 })

@@ -2,7 +2,7 @@ import { groupRules } from '../../../../broker-core/broker/controller/group-conf
 import { type ConfigValue, describeConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { plainReason } from '../../../base/failures.ts'
-import type { ParsedOf } from '../../../contract/contract.ts'
+import type { ChangeOf } from '../../../contract/calls/changes.ts'
 import type { Effect } from '../../../contract/views/changes.ts'
 import { changeGroupSetting, describeGroupConfigs } from '../../groups/group-views.ts'
 import type { PreparedChange } from '../prepared-change.ts'
@@ -22,7 +22,7 @@ const deadLetterTopicConfig = 'errors.deadletterqueue.topic.name'
 
 export async function planGroupConfig(
   client: KafkaClient,
-  request: ParsedOf<'groups.changeSetting'>,
+  request: ChangeOf<'groups.changeSetting'>,
   signal: AbortSignal,
 ): Promise<PreparedChange> {
   const { group, name, value } = request

@@ -5,12 +5,13 @@ import { expect } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { InputOf, ItemOf, StreamName } from '../../../../src-main/contract/contract.ts'
 import { type Coverage, fullCoverage, isFailedRead } from '../../../../src-main/contract/coverage.ts'
-import { toCoverage } from '../../../../src-main/shared/gaps.ts'
+import { createGap, toCoverage } from '../../../../src-main/shared/gaps.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { runCli } from '../../app/run-cli.ts'
 import { textOf } from '../../clients/broker-requests.ts'
 import { readAllRecords } from '../../clients/read-records.ts'
 import type { WorkbenchInProcess } from '../../app/workbench-in-process.ts'
+import { tailRequest } from '../../app/tail-request.ts'
 
 /** Every value has this number in its field `n`. In Avro, only the schema reveals it. */
 export const needle = 424_242
@@ -98,7 +99,7 @@ async function follow(cell: Cell): Promise<ViewResult> {
   const request = { ...onTopic(cell), filter, from: [0, 0, 0], rowsPerSecondMax: 10_000 }
   const signal = AbortSignal.timeout(60_000)
   try {
-    for await (const item of cell.workbench.stream('records.tail', request, signal)) {
+    for await (const item of cell.workbench.stream('topicSet.tail', tailRequest(request), signal)) {
       if (item.kind === 'rows') result = { records: [...result.records, ...item.rows.map(formatRow)], coverage: item.coverage }
       if (cell.isFinal(result)) break
     }
@@ -109,11 +110,14 @@ async function follow(cell: Cell): Promise<ViewResult> {
 }
 
 async function searchAllTopics(cell: Cell): Promise<ViewResult> {
-  const request = { connection: cell.workbench.connection, topics: [cell.topic], text: String(needle), in: 'any' } as const
-  const items = await collect(cell, 'trace.follow', { ...request, topics: [...request.topics] })
+  const topics = { kind: 'names', names: [cell.topic] } as const
+  const request = { connection: cell.workbench.connection, topics, filter, isolation: 'read-uncommitted' } as const
+  const items = await collect(cell, 'topicSet.scan', request)
+  const rows = items.flatMap(item => (item.kind === 'hits' ? item.rows : []))
+  const gaps = items.find(item => item.kind === 'done')?.coverage.gaps ?? []
   return {
-    records: items.flatMap(item => (item.kind === 'found' ? item.records.map(({ row }) => formatRow(row)) : [])),
-    coverage: toCoverage(...items.map(item => (item.kind === 'read' ? item.coverage.gaps : []))),
+    records: rows.filter(row => row.damage === undefined).map(formatRow),
+    coverage: toCoverage(gaps.map(({ topic: _topic, ...gap }) => createGap(gap.reason, gap))),
   }
 }
 

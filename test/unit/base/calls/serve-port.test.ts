@@ -62,8 +62,8 @@ describe('a port', () => {
 
   it('reports a cancelled write only once its handler has ended', async () => {
     let finish = () => {}
-    const { sent, say } = serve({ 'topics.addPartitions': () => new Promise<void>(resolve => (finish = resolve)) })
-    say({ kind: 'call', id: 1, name: 'topics.addPartitions', input: { connection: 'staging', topic: 'orders', total: 2 } })
+    const { sent, say } = serve({ 'topics.create': () => new Promise<void>(resolve => (finish = resolve)) })
+    say({ kind: 'call', id: 1, name: 'topics.create', input: { connection: 'staging', topic: 'orders', partitions: 2 } })
     await settled()
     say({ kind: 'cancel', id: 1 })
     await settled()
@@ -71,7 +71,7 @@ describe('a port', () => {
     finish()
     await settled()
     expect(sent.slice(1)).toMatchObject([
-      { kind: 'wrote', write: { name: 'topics.addPartitions', connection: 'staging', topic: 'orders' } },
+      { kind: 'wrote', write: { name: 'topics.create', connection: 'staging', topic: 'orders' } },
       { kind: 'fail', id: 1 },
     ])
   })

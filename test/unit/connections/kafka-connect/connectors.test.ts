@@ -4,11 +4,7 @@ import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { allowWrites } from '../../../../broker-core/client/write-guard.ts'
 import { isSecret } from '../../../../src-main/shared/connector-secrets.ts'
-import {
-  checkConnector,
-  saveConnector,
-  sendOffsetsChange,
-} from '../../../../src-main/connections/kafka-connect/change-connectors.ts'
+import { checkConnector, saveConnector } from '../../../../src-main/connections/kafka-connect/change-connectors.ts'
 import { connectClient } from '../../../../src-main/connections/kafka-connect/connect-client.ts'
 import { createRedactor } from '../../../../src-main/connections/kafka-connect/hidden-secrets.ts'
 import { connectorDetail, listConnectors } from '../../../../src-main/connections/kafka-connect/read-connectors.ts'
@@ -116,14 +112,5 @@ describe('the Kafka Connect client', () => {
     const definition = { name: 'a', type: 'STRING', required: false, documentation: 'Use <code>a</code>.<p>Or <topic>.' }
     const { client } = await workerWith({ '/connector-plugins/P/config/validate': { configs: [{ definition }] } })
     expect((await checkConnector(client, request, signal)).fields[0]?.documentation).toBe('Use a. Or <topic>.')
-  })
-
-  it('passes on the warning about externally managed offsets', async () => {
-    const { client } = await workerWith({
-      '/whole': { message: 'The offsets for this connector have been reset successfully' },
-      '/partly': { message: 'However, if this connector manages offsets externally, they will need to be manually reset' },
-    })
-    expect(await sendOffsetsChange(client, { method: 'DELETE', path: '/whole' }, signal)).toBeNull()
-    expect(await sendOffsetsChange(client, { method: 'DELETE', path: '/partly' }, signal)).toContain('change them there too')
   })
 })

@@ -5,7 +5,7 @@ import type { WatchCondition } from '../../../../src-main/contract/calls/watches
 import type { Gap } from '../../../../src-main/contract/coverage.ts'
 import { type Lag, type LagTrend, toLag, unknownLag } from '../../../../src-main/contract/lag.ts'
 import type { Diagnosis, Finding, GroupDiagnosis } from '../../../../src-main/contract/views/findings.ts'
-import type { TailItem } from '../../../../src-main/contract/views/search.ts'
+import type { SetTailItem } from '../../../../src-main/contract/views/search.ts'
 import type { WatchSources } from '../../../../src-main/monitoring/watches/probes.ts'
 import { type ShowNotification, Watches } from '../../../../src-main/monitoring/watches/watches.ts'
 import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
@@ -41,7 +41,7 @@ const healthy = {
 function setUp(conditions: WatchCondition[], initial: Partial<typeof healthy> = {}, showNotification?: ShowNotification) {
   const time = new ManualTime()
   const cluster = { ...healthy, ...initial }
-  const tail = feed<TailItem>(10)
+  const tail = feed<SetTailItem>(10)
   const tailEnd = new AbortController()
   const saved: unknown[] = []
   const openSources = (): WatchSources => ({
@@ -66,7 +66,7 @@ function setUp(conditions: WatchCondition[], initial: Partial<typeof healthy> = 
   })
   const clock = { nowMs: () => time.nowMs() + cluster.sleptMs, monotonicMs: () => time.monotonicMs() }
   const watches = new Watches({ clock, timers: time, openSources, showNotification, save: targets => saved.push(targets) })
-  tail.push({ kind: 'ready', partitions: [0], from: [0] })
+  tail.push({ kind: 'ready', from: [] })
   for (const condition of conditions)
     watches.start(condition.kind, condition, { connection: 'staging', connectionName: 'Staging' })
   onTestFinished(() => expect(JSON.stringify([watches.state.value, saved])).not.toContain('SECRET'))
@@ -78,7 +78,7 @@ function setUp(conditions: WatchCondition[], initial: Partial<typeof healthy> = 
     listStates: () => watches.state.value.watches.map(watch => watch.state),
     receive(offsets: number[], gaps: Partial<Gap>[] = []) {
       const rows = offsets.map(offset => ({ partition: 0, offset, key: 'SECRET' }))
-      tail.push({ kind: 'rows', rows, skipped: [], coverage: { gaps } } as unknown as TailItem)
+      tail.push({ kind: 'rows', rows, skipped: [], coverage: { gaps } } as unknown as SetTailItem)
     },
     /** Changes the cluster, lets time pass, and returns the titles of the new notifications. */
     async run(seconds: number, change: Partial<typeof healthy> = {}) {

@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { tailRecords } from '../../../../src-main/contract/calls/search.ts'
 import type { ParsedOf } from '../../../../src-main/contract/contract.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import type { ScanProgress, SetTailItem, TailItem } from '../../../../src-main/contract/views/search.ts'
+import type { ScanProgress, SetTailItem } from '../../../../src-main/contract/views/search.ts'
 import { createResumableScan } from '../../../../src-main/records/search/resumable-streams.ts'
-import { tailOneTopic } from '../../../../src-main/records/topic-set/tail-one-topic.ts'
 import { createResumableSetTail } from '../../../../src-main/shared/resumable-tail.ts'
 
 const row = (offset: number) => ({ partition: 0, offset }) as RecordRow
@@ -103,17 +101,6 @@ describe('a live tail', () => {
     heldBytes: 0,
     skipped: [],
   })
-  async function adapt(input: object, items: readonly SetTailItem[]) {
-    let from: unknown
-    async function* tailSet(request: ParsedOf<'topicSet.tail'>) {
-      from = request.from
-      yield* items
-    }
-    const adapted: TailItem[] = []
-    for await (const item of tailOneTopic(tailRecords.parse({ connection: 'any', topic: 't', ...input }), tailSet))
-      adapted.push(item)
-    return { from, items: adapted.map(item => (item.kind === 'rows' ? item.next : item)) }
-  }
 
   it('is resumed by another worker where it stopped, and counts everything', () => {
     const tail = createResumableSetTail()
@@ -124,23 +111,5 @@ describe('a live tail', () => {
     expect(tail.from()).toEqual(at(43))
     expect(tail.take(rows(at(45), 2))).toEqual(rows(at(45), 5))
     expect(tail.take({ ...rows(at(45), 2), ...missing })).toMatchObject({ fieldHints: [] })
-  })
-
-  it('of one topic starts once, and reports new partitions before their rows', async () => {
-    const { items } = await adapt({}, [ready(5), ready(5), rows([]), rows(at(6, 2)), ready(6, 2), ready(6, 2, 0)])
-    expect(items).toEqual([
-      { kind: 'ready', partitions: [0], from: [5] },
-      [5],
-      { kind: 'ready', partitions: [0, 1], from: [5, 0] },
-      [6, 2],
-      { kind: 'ready', partitions: [0, 1, 2], from: [6, 2, 0] },
-    ])
-  })
-
-  it('of one topic has offsets for only the selected partitions', async () => {
-    expect(await adapt({ partitions: [3, 1], from: [7] }, [ready(null, 7, null, 0), rows(at(null, 8, null, 0))])).toEqual({
-      from: at(null, 7, null, 0),
-      items: [{ kind: 'ready', partitions: [1, 3], from: [7, 0] }, [8, 0]],
-    })
   })
 })

@@ -150,11 +150,8 @@ describe('limits', () => {
     await store.settled()
     const stall = { group: 'quiet', ...nameOfPartition(0), offset: 7, fromMs: noon, untilMs: noon + 3 * hourMs }
     expect(await store.stalls('quiet', { fromMs: noon, toMs: noon + minuteMs })).toEqual([stall])
-    expect(await store.stalls(null, { fromMs: noon, toMs: noon + minuteMs })).toEqual([stall])
     const noisy = await store.stalls('noisy', always)
-    expect([noisy.length, noisy[0]?.omittedBefore, (await store.stalls(null, always))[0]?.omittedBefore]).toEqual([
-      1_000, 200, 201,
-    ])
+    expect([noisy.length, noisy[0]?.omittedBefore]).toEqual([1_000, 200])
   })
 
   it('give live lines to the 50 groups with the highest recent peak, and read no other group', async () => {

@@ -39,7 +39,7 @@ describe.each(['0.2.0', '0.3.0'])('the lag history of %s', release => {
       expect({ ...actual, samples: stored }).toMatchObject({ ...history, samples: rounded })
     }
     expect(await store.total(null, period)).toMatchObject(expected.total)
-    expect(await store.stalls(null, period)).toEqual(expected.stalls)
+    for (const stall of expected.stalls) expect(await store.stalls(stall.group, period)).toEqual([stall])
     expect(expected.stalls).not.toEqual([])
     await store.settled()
     for (const day of days) expect(readFileSync(join(folder, day))).toEqual(readFileSync(join(fixture, day)))

@@ -36,7 +36,7 @@ it('reads from the lag history of 0.4.0 what that release read', async () => {
   expect({
     histories: [await store.read('billing', period), await store.read('idle', period)],
     total: await store.total(null, period),
-    stalls: await store.stalls(null, period),
+    stalls: await store.stalls('billing', period),
   }).toMatchObject(results)
   expect(problems).toEqual([])
 })
