@@ -64,12 +64,13 @@ const distinctBy = <Sample>(samples: readonly Sample[], describeSample: (sample:
   samples.filter((sample, index) => samples.map(describeSample).indexOf(describeSample(sample)) === index)
 
 const maskings = distinctBy(
-  releases().flatMap(({ name, folder, masked, anonymized, 'kept-safe': keptSafe }) =>
+  releases().flatMap(({ name, folder, masked, anonymized, 'kept-safe': keptSafe, joined }) =>
     (
       [
         [1, masked?.records],
         [2, anonymized],
         [3, keptSafe],
+        ['joined', joined],
       ] as const
     ).flatMap(([version, records]) =>
       records ? [{ name, version, records, rules: readFileSync(join(folder, rulesFiles[version]), 'utf8') }] : [],
@@ -82,7 +83,7 @@ const maskings = distinctBy(
 function toComparable({ name, version }: (typeof maskings)[number], record: object): unknown {
   // The pseudonyms of this release could be reversed, so later ones choose others. Their fields and partitions must not change.
   if (name === '717a54b6') return describeMasked(record)
-  const timed = version === 1 ? record : withinWeek(record)
+  const timed = version === 2 || version === 3 ? withinWeek(record) : record
   if (name === '6bd4add3') return withoutAccent(timed)
   return name === '17112001' && version === 3 ? withoutTrace(timed) : timed
 }

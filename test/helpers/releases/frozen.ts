@@ -22,6 +22,8 @@ export interface Frozen {
   readonly anonymized?: readonly object[]
   /** The same with `masking-rules-3.json`. */
   readonly 'kept-safe'?: readonly object[]
+  /** The same with `masking-rules-joined.json`, whose unrelated fields share their pseudonyms only because it has version 1. */
+  readonly joined?: readonly object[]
   /** What it read after starting the project in `project.tar.gz` again. */
   readonly project?: object
   /** How it judged a correct application in one of the files in `scenarios`. */

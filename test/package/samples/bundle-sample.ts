@@ -13,7 +13,12 @@ import { readTopic } from '../read-topic.ts'
 import { readOrders } from './stored-sample.ts'
 
 const bundleFile = 'sample.bundle'
-export const rulesFiles = { 1: 'masking-rules.json', 2: 'masking-rules-2.json', 3: 'masking-rules-3.json' } as const
+export const rulesFiles = {
+  1: 'masking-rules.json',
+  2: 'masking-rules-2.json',
+  3: 'masking-rules-3.json',
+  joined: 'masking-rules-joined.json',
+} as const
 
 const customers = [
   { id: 'C-1044', name: 'Ada Lovelace', email: 'ada@shop.example', phone: '+44 20 7946 0018', born: '1984-03-09' },
