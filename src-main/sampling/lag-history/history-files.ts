@@ -1,15 +1,15 @@
 // Finds and opens the files of one connection's lag history. Its folder looks like this:
-//   2026-10-02.jsonl              a *legacy* file: one day, as releases up to 0.3.0 wrote it
+//   2026-10-02.jsonl              a *legacy* file: one day, as releases up to 0.3.0 wrote it, until it has been imported
 //   v2/2026-11-21T12.7.samples    a *segment*: an hour or a day in the current format, named PERIOD.NUMBER.TYPE
 //   rebuilt/…                     see `rebuilt-stretches.ts`
-import { readdirSync, statSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { formatLegacyName, parseLegacyName } from './legacy-days.ts'
+import { parseLegacyName } from './legacy-days.ts'
 import type { LagSegment } from './segment.ts'
 import { openSegmentFile } from './segment-file.ts'
 import { findExpiredDays, formatName, omitReplacedFiles, parseName, type SegmentName, toDay } from './segment-names.ts'
 
-/** Earlier releases ignore this subfolder. Its name is the number of the format. */
+/** The subfolder's name is the number of the format. */
 const formatFolder = 'v2'
 
 export class HistoryFiles {
@@ -48,12 +48,9 @@ export class HistoryFiles {
     })
   }
 
+  /** Oldest first. */
   listLegacyDays(): string[] {
     return listFolder(this.folder).flatMap(name => parseLegacyName(name) ?? [])
-  }
-
-  measureLegacyBytes(day: string): number {
-    return statSync(this.#toLegacyPath(day)).size
   }
 
   /** Returns the files that an interrupted write has left behind. */
@@ -65,21 +62,14 @@ export class HistoryFiles {
   /** Returns the files whose day has expired, and the segments whose content is also in a newer file that replaces them. */
   listObsoletePaths(today: string): string[] {
     const segments = this.listSegments()
-    const legacyDays = this.listLegacyDays()
     const rebuiltNames = this.listRebuiltNames().filter(name => name.includes('.rebuilt'))
     const unreplacedSegments = new Set(omitReplacedFiles(segments))
-    const expiredDays = findExpiredDays([...segments.map(it => it.period), ...legacyDays, ...rebuiltNames], today)
+    const expiredDays = findExpiredDays([...segments.map(it => it.period), ...rebuiltNames], today)
     const obsoleteSegments = segments.filter(it => !unreplacedSegments.has(it) || expiredDays.has(toDay(it.period)))
-    const expiredLegacyDays = legacyDays.filter(day => expiredDays.has(day))
     return [
-      ...expiredLegacyDays.map(day => this.#toLegacyPath(day)),
       ...obsoleteSegments.map(it => this.toPath(it)),
       ...rebuiltNames.filter(name => expiredDays.has(toDay(name))).map(name => join(this.rebuiltFolder, name)),
     ]
-  }
-
-  #toLegacyPath(day: string): string {
-    return join(this.folder, formatLegacyName(day))
   }
 }
 

@@ -4,13 +4,13 @@
 //   that have been replaced or have expired.
 // Example: `2026-11-21T12.7.journal` is replaced by `2026-11-21T12.7.samples`, and two days later by `2026-11-21.18.peaks`, which has all
 // hours of that day up to the sequence number 18.
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { discardPath } from '../../base/files/file-operations.ts'
 import { downsampleDay } from './downsample-day.ts'
 import type { HistoryFiles } from './history-files.ts'
 import { replayJournal } from './journal.ts'
-import { importLegacyDay } from './legacy-days.ts'
+import { formatLegacyName, importLegacyDay } from './legacy-days.ts'
 import { encodeStretches, findRebuiltFiles, formatRebuiltName, type RebuiltStretch } from './rebuilt-stretches.ts'
 import type { MemorySegment, YieldPoint } from './segment.ts'
 import { writeSegmentFile } from './segment-file.ts'
@@ -114,8 +114,7 @@ export class HistoryMaintenance {
     for (const path of this.#files.listTemporaryPaths()) await discardPath(path)
     for (const journal of existingFiles.filter(it => it.type === 'journal'))
       await this.#runReportingErrors(() => this.#convertJournal(journal))
-    for (const day of this.#files.listLegacyDays())
-      await this.#runReportingErrors(() => this.#convertLegacyDay(day, existingFiles))
+    for (const day of this.#files.listLegacyDays()) await this.#runReportingErrors(() => this.#convertLegacyDay(day))
   }
 
   async #convertJournal(name: SegmentName): Promise<void> {
@@ -124,17 +123,13 @@ export class HistoryMaintenance {
     await this.#saveUnsaved()
   }
 
-  /**
-   * A legacy file grows if the earlier release runs again, and must then be imported again. To detect that, the number in an imported
-   * file's name is the size that the legacy file had at the time.
-   */
-  async #convertLegacyDay(day: string, existingFiles: readonly SegmentName[]): Promise<void> {
-    const legacyBytes = this.#files.measureLegacyBytes(day)
-    const isAlreadyImported = existingFiles.some(it => it.type === 'imported' && it.period === day && it.number >= legacyBytes)
-    if (isAlreadyImported) return
+  /** The days must be converted oldest first, because each import also reads the start of the next day's file. */
+  async #convertLegacyDay(day: string): Promise<void> {
+    const path = join(this.#files.folder, formatLegacyName(day))
     const segment = await importLegacyDay(this.#files.folder, day, this.#pause)
-    this.queueForSaving({ period: day, number: legacyBytes, type: 'imported', segment })
+    this.queueForSaving({ period: day, number: statSync(path).size, type: 'imported', segment })
     await this.#saveUnsaved()
+    await discardPath(path)
   }
 
   async #maintain(): Promise<void> {

@@ -16,10 +16,7 @@ export const formatLegacyName = (day: string): string => `${day}.jsonl`
 /** Returns the day of a file in format 1. */
 export const parseLegacyName = (name: string): string | undefined => /^(?<day>\d{4}-\d\d-\d\d)\.jsonl$/.exec(name)?.groups?.day
 
-/**
- * Converts one day into a segment: the samples of one period in the current format. The file is left as it is, so that the earlier release
- * can still use it. `pause` lets the event loop run.
- */
+/** Converts one day into a segment: the samples of one period in the current format. `pause` lets the event loop run. */
 export async function importLegacyDay(folder: string, day: string, pause: YieldPoint): Promise<MemorySegment> {
   const { endMs } = parsePeriod(day)
   const lines: LegacyLine[] = []

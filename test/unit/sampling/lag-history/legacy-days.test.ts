@@ -1,4 +1,4 @@
-import { appendFileSync, copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
@@ -27,9 +27,11 @@ describe.each(['0.2.0', '0.3.0'])('the lag history of %s', release => {
     return history
   }
 
-  it('opens whole, and stays untouched', async () => {
+  it('opens whole, also once its files have been deleted', async () => {
     const expected = JSON.parse(readFileSync(join(fixture, 'results.json'), 'utf8')) as Results
     const { open, folder, problems } = copyFixture()
+    await (await open(midnight + 5 * dayMs)).settled()
+    expect(readdirSync(folder)).toEqual(['v2'])
     const store = await open(midnight + 5 * dayMs)
     for (const { samples, ...history } of expected.histories) {
       const actual = await store.read(history.group, period)
@@ -41,8 +43,6 @@ describe.each(['0.2.0', '0.3.0'])('the lag history of %s', release => {
     expect(await store.total(null, period)).toMatchObject(expected.total)
     for (const stall of expected.stalls) expect(await store.stalls(stall.group, period)).toEqual([stall])
     expect(expected.stalls).not.toEqual([])
-    await store.settled()
-    for (const day of days) expect(readFileSync(join(folder, day))).toEqual(readFileSync(join(fixture, day)))
     expect(problems).toEqual([])
   })
 
@@ -55,22 +55,32 @@ describe.each(['0.2.0', '0.3.0'])('the lag history of %s', release => {
   })
 })
 
-it('imports a file again after the earlier release has added to it, even after a torn line', async () => {
+const formatSample = (t: number, lag: number) => `${JSON.stringify({ t, g: 'g', l: [lag], a: null, c: null, e: null })}\n`
+
+it('replaces the import of a smaller file, and reads on after a torn line', async () => {
   const { open, folder, listFiles } = createHistoryFolder()
   const path = join(folder, '2026-11-21.jsonl')
-  const formatSample = (t: number, lag: number) => `${JSON.stringify({ t, g: 'g', l: [lag], a: null, c: null, e: null })}\n`
-  writeFileSync(path, `${formatSample(midnight, 5)}null\n{"t":17,"g":"g","l":[`)
+  const firstRun = `${formatSample(midnight, 5)}null\n{"t":17,"g":"g","l":[`
+  writeFileSync(path, firstRun)
   expect(await (await open(midnight + 1_000)).lines(period)).toMatchObject([{ lags: [5] }])
-  appendFileSync(path, `{"start":${midnight + 9_000}}\n${formatSample(midnight + 10_000, 6)}`)
+  // Releases up to 0.7.0 kept the file beside its import.
+  writeFileSync(path, `${firstRun}{"start":${midnight + 9_000}}\n${formatSample(midnight + 10_000, 6)}`)
   const store = await open(midnight + 20_000)
   expect(await store.lines(period)).toMatchObject([{ lags: [5, null, 6] }])
   await store.settled()
   expect(listFiles().filter(it => it.endsWith('.imported'))).toHaveLength(1)
 })
 
-it('deletes the files of earlier releases when their days expire', async () => {
-  const { open, folder } = createHistoryFolder()
-  for (let day = 10; day < 27; day += 1) writeFileSync(join(folder, `2026-10-${day}.jsonl`), '')
-  await (await open(midnight)).settled()
-  expect(readdirSync(folder).sort()[0]).toBe('2026-10-12.jsonl')
+it('keeps a file until its import is on disk', async () => {
+  const { open, folder, problems } = createHistoryFolder()
+  const sample = formatSample(midnight, 5)
+  writeFileSync(join(folder, '2026-11-21.jsonl'), sample)
+  const obstacle = join(folder, 'v2', `2026-11-21.${sample.length}.imported`)
+  mkdirSync(join(obstacle, 'in-the-way'), { recursive: true })
+  await (await open(midnight + 1_000)).settled()
+  expect(problems).not.toEqual([])
+  expect(readdirSync(folder)).toContain('2026-11-21.jsonl')
+  rmSync(obstacle, { recursive: true })
+  expect(await (await open(midnight + 2_000)).lines(period)).toMatchObject([{ lags: [5] }])
+  expect(readdirSync(folder)).toEqual(['v2'])
 })
