@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'react'
 import { bridge, failureOf, useLink } from '../bridge/bridge.ts'
-import { migrateSavedSearches } from '../features/messages/scan/search-storage.ts'
 import { openPage, openUrl, useTabs } from '../navigation/tabs.ts'
 import { loadPreferences, usePreferences } from '../preferences/preferences.ts'
 import { showToast } from '../widgets/dialogs/toasts.ts'
 import { followAddress, openRequestedPage } from './address.ts'
+import { migratePreferences } from './migration/old-preferences.ts'
 import { findMoveChannel, receiveTab } from './tabs/move-tab.ts'
 import { workspaceTexts } from './tabs/texts.ts'
 import { claimWindow, keepWindowSaved, restoreWindow } from './tabs/window-storage.ts'
@@ -40,7 +40,7 @@ async function restoreTabs(): Promise<void> {
   const moveChannel = findMoveChannel()
   const isNew = moveChannel !== undefined
   const [info, opened] = await Promise.all([bridge.call('app.info', undefined), claimWindow({ isNew }), loadPreferences()])
-  void migrateSavedSearches()
+  void migratePreferences()
   // The sidebar is usable before the tabs are restored. Pages that the user has opened from it meanwhile are reopened afterwards.
   const alreadyOpenTabs = useTabs.getState().tabs.toSorted((a, b) => a.usedAt - b.usedAt)
   restoreWindow(opened, isNew ? {} : usePreferences.getState().preferences.window)

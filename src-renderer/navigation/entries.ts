@@ -35,10 +35,10 @@ export function pageNames(kind: ConnectionKind | undefined) {
   const connectionPages: PageKind[] =
     kind === undefined ? [] : [...entriesFor(kind).flatMap(({ tabs }) => tabs), 'topics', 'messages', 'groups']
   return [...connectionPages, ...globalPages].map(page => {
-    const { title, tabLabel, words: keywords, formerName } = pageOf(page)
+    const { title, tabLabel, words: keywords } = pageOf(page)
     // A tab label such as "Manual" is searchable only together with the title. On its own, it would outrank commands with that word.
     const tabName = tabLabel === undefined ? undefined : `${title} ${tabLabel}`
-    const aliases = [formerName, tabName, entryOf(page)?.title].filter(name => name !== undefined)
+    const aliases = [tabName, entryOf(page)?.title].filter(name => name !== undefined)
     return { page, label: title, hint: keywords, aliases }
   })
 }

@@ -50,8 +50,6 @@ interface Page {
   readonly icon: LucideIcon
   /** Keywords for the page's content, which the command palette shows and searches. */
   readonly words: string
-  /** The name in earlier releases, which the palette still accepts. */
-  readonly formerName?: string
   /** The page belongs to no connection. */
   readonly isGlobal?: true
   /** The page's route can have the field `range`. */
@@ -91,7 +89,6 @@ export const pages = {
     tabLabel: 'Map',
     icon: Waypoints,
     words: 'map of producers and consumers',
-    formerName: 'Applications',
   },
   findings: {
     title: 'Findings',
@@ -104,7 +101,6 @@ export const pages = {
     title: 'Requests',
     icon: ArrowLeftRight,
     words: 'live client requests and responses',
-    formerName: 'Wire',
     worksOn: withObservableClients,
     address: clientsAddress,
   },
@@ -138,7 +134,6 @@ export const pages = {
     title: 'Kafka Connect',
     icon: Cable,
     words: 'connectors, tasks, workers',
-    formerName: 'Connect',
     worksOn: runningClusters,
   },
   connector: { title: 'Connector', icon: Cable, words: 'connector', address: connectorAddress },
@@ -151,7 +146,6 @@ export const pages = {
     title: 'Search all topics',
     icon: ScanSearch,
     words: 'follow an ID from topic to topic',
-    formerName: 'Trace',
     address: topicSetAddress,
   },
   groups: { title: 'Groups', icon: Users, words: 'all groups' },

@@ -7,7 +7,6 @@ import { pageOf, pages, type PageKind, type Route } from './pages.ts'
 import { applyRange } from './route-range.ts'
 import { formatRangeSuffix, splitRangeSuffix } from './time-range.ts'
 import { formatTopicSetTitle, toTopicSetId } from './topic-set.ts'
-import { parseTraceLink } from './trace-links.ts'
 
 /** Identifies a page: all views of a topic have the same id. */
 export function routeId(route: Route): string {
@@ -56,7 +55,6 @@ function parsePath(hash: string): Route | undefined {
     return hasUnexpectedSegments ? undefined : parseRoute(first, {}, rest)
   }
   const [kind = '', ...segments] = rest
-  if (first !== '' && kind === 'trace') return parseTraceLink(first, segments)
   if (first === '' || !isPage(kind) || pageOf(kind).isGlobal) return undefined
   return parseRoute(kind, { connection: first }, segments)
 }
@@ -69,7 +67,7 @@ function parseRoute(kind: PageKind, common: { readonly connection?: string }, pa
   return pageFields === undefined ? undefined : ({ kind, ...common, ...pageFields } as Route)
 }
 
-function decodeSegments(path: string): string[] {
+export function decodeSegments(path: string): string[] {
   try {
     return path.split('/').map(part => decodeURIComponent(part))
   } catch {

@@ -34,12 +34,6 @@ export interface MessagesShown {
   readonly draft?: string
   /** Has the value `'match'` if the query and the draft are case sensitive. */
   readonly case?: string
-  /** From earlier releases: plain text that narrows the loaded rows. */
-  readonly filter?: string
-  /** From earlier releases: any other search that had not been submitted. */
-  readonly typed?: string
-  /** From earlier releases: the submitted search. */
-  readonly search?: string
   /** The record from which a search of several topics has started, as `topic:partition:offset`. */
   readonly origin?: string
   /** The filters that were chosen among the top values of fields, as JSON. */
@@ -206,9 +200,6 @@ const messagesTextFields = [
   'query',
   'draft',
   'case',
-  'filter',
-  'typed',
-  'search',
   'origin',
   'where',
   'live',

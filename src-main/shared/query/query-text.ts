@@ -1,16 +1,17 @@
-// Builds and edits search queries, such as `status=failed AND total>100`, and converts them from and to the filter objects that the
+// Builds and edits search queries, such as `status=failed AND total>100`, and converts them to the filter objects that the
 // `records.scan` call takes. A query can end with `js:` and a JavaScript expression, which is called its script.
-import type { InputOf, ParsedOf } from '../../contract/contract.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { tryParsePath } from '../../contract/fields/field-path.ts'
 import { parseString } from '../json/json-scanner.ts'
 import { formatField, type RecordField, resolveField } from '../../contract/fields/record-field.ts'
-import { type SearchScope, splitWords } from '../text/text-search.ts'
 import { needsEscape, type ParsedQuery, parseQuery } from './parse-query.ts'
 
-type Filter = InputOf<'records.scan'>['filter']
-type QueryFilter = Extract<Filter, { kind: 'query' }>
-export type QueryOptions = Omit<QueryFilter, 'kind' | 'text'>
+type FilterOfKind<Kind> = Extract<ParsedOf<'records.scan'>['filter'], { kind: Kind }>
+type FilterPart = FilterOfKind<'query' | 'javascript' | 'field'>
+/** What a query, and the values that the user has picked in the UI, can amount to. */
+export type ScanFilter = FilterPart | { kind: 'all'; filters: FilterPart[] }
+export type QueryOptions = Omit<FilterOfKind<'query'>, 'kind' | 'text'>
 
 /** Returns the BAD_INPUT error for an invalid query, with its position. */
 export function createQueryFailure(text: string, { message, from, to }: NonNullable<ParsedQuery['error']>): FailureError {
@@ -22,7 +23,7 @@ export function createQueryFailure(text: string, { message, from, to }: NonNulla
  * Returns the filter for a query that the user typed, or null if it is empty. Throws BAD_INPUT. A `query` filter never runs code, so the
  * text after `js:` becomes a filter of its own. Don't call this for text from a link.
  */
-export function queryToFilter(text: string, options: QueryOptions = {}): ParsedOf<'records.scan'>['filter'] | null {
+export function queryToFilter(text: string, options: QueryOptions = {}): ScanFilter | null {
   const { root, script, error } = parseQuery(text)
   if (error !== null) throw createQueryFailure(text, error)
   // `root` is the syntax tree of the part before the script. It is null if that part is empty.
@@ -81,7 +82,7 @@ export const formatOperand = (value: string): string =>
 export const formatEquals = (field: RecordField, value: string): string => `${formatField(field)}=${formatOperand(value)}`
 
 /** Formats text to search for in any field. Text with whitespace is quoted, or becomes a regular expression if it has quotes itself. */
-function formatWord(word: string): string {
+export function formatWord(word: string): string {
   if (/\s/.test(word)) return /^[^"]*$/.test(word) ? `"${word}"` : `/${escapeRegExp(word)}/`
   return needsEscape(word) ? `\\${word}` : word
 }
@@ -97,95 +98,7 @@ export function formatPlainText(text: string): string {
 
 export const escapeRegExp = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`)
 
-/** The fields of a query that make up each part of a record. `headers` has the names of the headers, and `header.*` their values. */
-const scopeFields = { key: ['key'], value: ['value'], headers: ['headers', 'header.*'] } as const
-
-function formatScopedTerm(scope: Exclude<SearchScope, 'any'>, operand: string): string {
-  const terms = scopeFields[scope].map(field => `${field}:${operand}`)
-  return terms.length > 1 ? `(${terms.join(' OR ')})` : terms.join('')
-}
-
-const formatContains = (text: string): string => `*${formatOperand(text)}*`
-
 export interface QueryDraft {
   readonly text: string
   readonly caseSensitive: boolean
-}
-
-type FilterOfKind<Kind extends Filter['kind']> = Extract<Filter, { kind: Kind }>
-
-/**
- * Rewrites a filter from a link or a saved search of an earlier release as a query. Returns undefined for those that no query can express.
- */
-export function filterToQuery(filter: Filter): QueryDraft | undefined {
-  const caseSensitive = 'caseSensitive' in filter && filter.caseSensitive === true
-  switch (filter.kind) {
-    case 'query':
-      return { text: filter.text, caseSensitive }
-    case 'text': {
-      const text = formatTextFilter(filter)
-      return text === undefined ? undefined : { text, caseSensitive }
-    }
-    case 'regex':
-      return { text: formatRegexFilter(filter), caseSensitive }
-    case 'header':
-      return headerToQuery(filter)
-    case 'path':
-      return pathToQuery(filter)
-    case 'javascript':
-      return { text: `js: ${filter.expression}`, caseSensitive }
-    case 'key':
-      return { text: `key:${formatOperand(filter.text)}`, caseSensitive: true }
-    case 'exactKey':
-    case 'field':
-    case 'all':
-      return undefined
-  }
-}
-
-/**
- * A text filter searches one part of the record (its scope), or `any` part. With `isWhole`, the part must equal the text instead of
- * containing it. With `byWords`, each word is searched for separately. Example: `Ada` in the key becomes `key:*Ada*`.
- */
-function formatTextFilter({ text, in: scope = 'any', isWhole, byWords }: FilterOfKind<'text'>): string | undefined {
-  // A query can only test for equality in a named field.
-  if (isWhole === true) return scope === 'any' ? undefined : formatScopedTerm(scope, formatOperand(text))
-  const words = byWords === true ? splitWords(text) : [text]
-  const terms = words.map(word => (scope === 'any' ? formatWord(word) : formatScopedTerm(scope, formatContains(word))))
-  return terms.join(' ')
-}
-
-const escapeSequenceOrSlash = /\\.|\//gs
-
-/** Example: the pattern `a/b` in the key becomes `key:/a\/b/`. */
-function formatRegexFilter({ pattern, in: scope = 'any' }: FilterOfKind<'regex'>): string {
-  // Existing escape sequences are matched too, so that a slash that is already escaped stays as it is.
-  const escapedPattern = pattern.replaceAll(escapeSequenceOrSlash, match => (match === '/' ? '\\/' : match))
-  const literal = `/${escapedPattern}/`
-  return scope === 'any' ? literal : formatScopedTerm(scope, literal)
-}
-
-/** A header filter requires a header with this name. If the filter has a value, the header must contain it, in the same letter case. */
-function headerToQuery({ name, value }: FilterOfKind<'header'>): QueryDraft {
-  const containedText = value ?? ''
-  // In a query, the field `headers` stands for the names of the headers.
-  if (containedText === '') return { text: `headers=${formatOperand(name)}`, caseSensitive: false }
-  return { text: `${formatField({ root: 'header', name })}:${formatContains(containedText)}`, caseSensitive: true }
-}
-
-/** A path filter tests one field of a JSON value, such as `lines[0].price`. Its operator `contains` is case sensitive. */
-function pathToQuery({ path, operator, operand = '' }: FilterOfKind<'path'>): QueryDraft | undefined {
-  const steps = tryParsePath(path)
-  const isSyntaxError = typeof steps === 'number'
-  if (isSyntaxError || steps.length === 0) return undefined
-  // These paths are relative to the record's value. In `value.id`, `value` may mean the value itself or a field in it, so both are tried.
-  const paths = steps[0] === 'value' && steps.length > 1 ? [steps.slice(1), steps] : [steps]
-  const acceptsAnyValue = operator === 'exists' || (operator === 'contains' && operand === '')
-  const terms = paths.flatMap(pathSteps => {
-    const field = formatField({ root: 'value', steps: pathSteps })
-    // In a query, `field:*` does not match null, so that needs a term of its own.
-    if (acceptsAnyValue) return [`${field}:*`, `${field}=null`]
-    return operator === 'contains' ? `${field}:${formatContains(operand)}` : `${field}${operator}${formatOperand(operand)}`
-  })
-  return { text: terms.join(' OR '), caseSensitive: operator === 'contains' }
 }

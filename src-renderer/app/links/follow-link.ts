@@ -9,6 +9,7 @@ import { pageTitle } from '../../navigation/route.ts'
 import { findConnectionId } from '../../navigation/tab-history.ts'
 import { findActiveRoute, openUrl } from '../../navigation/tabs.ts'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
+import { migrateLink } from '../migration/old-urls.ts'
 import { type ClusterMatch, type KnownCluster, matchCluster } from './match-cluster.ts'
 
 export interface LinkRequest extends ClusterMatch {
@@ -36,8 +37,9 @@ export function closeLink(): void {
 
 /** Returns the link and the page that it shows, in no connection yet. */
 function readLink(text: string): { readonly link: ClusterLink; readonly route: Route } | { readonly problem: string } {
-  const link = parseClusterLink(text)
-  if ('problem' in link) return { problem: `${link.problem.charAt(0).toUpperCase()}${link.problem.slice(1)}.` }
+  const parsed = parseClusterLink(text)
+  if ('problem' in parsed) return { problem: `${parsed.problem.charAt(0).toUpperCase()}${parsed.problem.slice(1)}.` }
+  const link = migrateLink(parsed)
   const route = routeFromLink(link, 'linked')
   return route === undefined ? { problem: 'A link cannot open this page.' } : { link, route }
 }

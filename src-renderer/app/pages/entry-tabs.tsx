@@ -1,4 +1,3 @@
-import { useEffect } from 'react'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { entryOf, plainRoute, worksOn } from '../../navigation/entries.ts'
 import { pageOf, type PageKind, type Route } from '../../navigation/pages.ts'
@@ -13,11 +12,6 @@ import styles from '../app.module.css'
  */
 export function EntryTabs({ route }: { readonly route: Route }) {
   const connection = useConnection('connection' in route ? route.connection : '')
-  // Only the local cluster has a Snapshots page. For other clusters, earlier releases showed the Slices page at that URL, so redirect.
-  const isOldSlicesLink = route.kind === 'snapshots' && connection !== undefined && connection.kind !== 'local'
-  useEffect(() => {
-    if (isOldSlicesLink) switchPage({ kind: 'slices', connection: connection.id })
-  }, [isOldSlicesLink, connection])
   const entry = entryOf(route.kind)
   if (connection === undefined || entry === undefined || entry.tabs.length === 1) return null
   // A link can open a page that doesn't work on this connection. The page then explains why.

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useConnection } from '../../common/cluster/connections.ts'
+import { EmptyState } from '../../widgets/display/states.tsx'
 import { Page, Stack } from '../../widgets/layout/layout.tsx'
 import { SnapshotListView } from '../../features/snapshots/snapshot-list.tsx'
 import { SaveBundleDialog } from '../../features/slices/bundle-dialogs.tsx'
@@ -13,7 +14,7 @@ export function SnapshotsPage({ connection }: { readonly connection: string }) {
   // A snapshot is exported to a bundle file by the same job that saves slices of a cluster. `SliceHead` shows that job's progress.
   const run = useSliceRun(state => state.run)
   const [snapshotToExport, setSnapshotToExport] = useState<string | null>(null)
-  if (local?.kind !== 'local') return null
+  if (local?.kind !== 'local') return <EmptyState title="Only the local cluster has snapshots" />
   const isSnapshotExport = run !== null && routeOfRun(run).kind === 'snapshots'
   return (
     <Page label={texts.title}>

@@ -2,11 +2,11 @@
 export interface ActionName {
   readonly label: string
   readonly hint: string
-  /** Other names that are searched but not shown, such as the label in earlier releases. */
+  /** Other names that are searched but not shown. */
   readonly aliases?: readonly string[]
 }
 
-const named = (label: string, hint = '', ...aliases: string[]): ActionName => ({ label, hint, aliases })
+const named = (label: string, hint = ''): ActionName => ({ label, hint })
 
 /** The palette's action texts for the app, clusters, schemas and connectors. */
 export const actionTexts = {
@@ -14,7 +14,7 @@ export const actionTexts = {
   pasteSettings: named('Paste client settings', 'import a connection'),
   importConnections: named('Import connections', 'from a file'),
   exportConnections: named('Export connections', 'share with a colleague, without secrets'),
-  schemaFolder: named('Choose the schema folder', 'Avro, Protobuf, JSON Schema', 'Choose the folder with schemas'),
+  schemaFolder: named('Choose the schema folder', 'Avro, Protobuf, JSON Schema'),
   savedFile: named('Choose the file of saved records and views', 'share with a team, YAML'),
   addDecoder: named('Add a custom decoder', 'JavaScript file'),
   notices: named('Notices', 'warnings and errors since startup'),
@@ -23,7 +23,7 @@ export const actionTexts = {
 
   createTopic: named('Create topic', 'new, add'),
   addConnector: named('Add connector', 'new, create'),
-  clientCode: named('Show client code', 'Java, Python, Go; bootstrap address', 'Code for a client'),
+  clientCode: named('Show client code', 'Java, Python, Go; bootstrap address'),
   editConnection: named('Edit this connection', 'authentication, schema registry, Kafka Connect'),
   electLeaders: named('Rebalance leaders', 'elect the preferred replicas'),
   newGroup: named('Set offsets for a new group', 'create, add'),
@@ -32,8 +32,7 @@ export const actionTexts = {
 
   onBroker: (verb: string, brokerId: number) => `${verb} broker ${brokerId}`,
   retire: (brokerId: number) => named(`Retire broker ${brokerId}`, 'remove it from the cluster'),
-  emptyDisk: (brokerId: number) =>
-    named(`Wipe the disk of broker ${brokerId}`, 'delete its data', `Empty the disk of broker ${brokerId}`),
+  emptyDisk: (brokerId: number) => named(`Wipe the disk of broker ${brokerId}`, 'delete its data'),
   addBroker: named('Add broker', 'new'),
   startCluster: named('Start the cluster', 'all brokers'),
   stopCluster: named('Stop the cluster', 'all brokers'),
@@ -44,15 +43,15 @@ export const actionTexts = {
   endFaults: named('End all faults', 'clear, remove, heal'),
   runScenario: named('Run a scenario', 'scripted faults: rolling restart, network split'),
 
-  saveState: named('Save a snapshot', 'backup', 'Save the present state'),
-  restoreLatest: named('Restore the latest snapshot', 'roll back', 'Go back to a saved state'),
+  saveState: named('Save a snapshot', 'backup'),
+  restoreLatest: named('Restore the latest snapshot', 'roll back'),
   restore: (snapshot: string) => named(`Restore snapshot ${snapshot}`),
   takeSlice: named('Take a slice of this cluster', 'copy records with their offsets, mask private fields'),
   openBundle: named('Open a bundle', 'file with a slice or snapshot'),
 
   startShop: named('Start the sample shop', 'demo data'),
-  pauseShop: named('Pause the sample shop’s consumers', '', 'Pause the consumers of the sample shop'),
-  resumeShop: named('Resume the sample shop’s consumers', '', 'Resume the consumers of the sample shop'),
+  pauseShop: named('Pause the sample shop’s consumers'),
+  resumeShop: named('Resume the sample shop’s consumers'),
   deleteShop: named('Stop and delete the sample shop', 'remove demo data'),
 
   secure: named('Secure this cluster', 'TLS, SASL, authentication'),
@@ -60,7 +59,7 @@ export const actionTexts = {
   learn: named('Learn what an application needs', 'ACLs, permissions'),
   securityFault: named('Add a security fault', 'expired certificate, changed password, denied access'),
   secureSettings: named('Client settings for the secured cluster', 'TLS, SASL, names in the certificate'),
-  plainListener: named('Close or open the plaintext listener', '', 'Close or open the plain listener'),
+  plainListener: named('Close or open the plaintext listener'),
   addAcl: named('Add ACL', 'new, create, allow, deny, permission'),
   addUser: named('Add user', 'new, create, SCRAM, password'),
   addQuota: named('Add quota', 'new, create, throttle'),

@@ -1,15 +1,14 @@
 // Converts a window's tabs to and from the text of its file. This is the only place that decides what reaches the disk.
 import * as z from 'zod/mini'
 import { savedWindowCharsMax } from '../../../src-main/contract/limits.ts'
-import type { Route } from '../../navigation/pages.ts'
-import { routeFromHash, routeId, routeToHash } from '../../navigation/route.ts'
+import { routeFromHash, routeToHash } from '../../navigation/route.ts'
 import { buildHistory, findConnectionId, type HistoryEntry, listEntries } from '../../navigation/tab-history.ts'
-import { emptyLayout, type Tab, type TabLayout, tabsMax, withPageOpened, withTabActive } from '../../navigation/tab-layout.ts'
-import { createTabId, findOwnerConnection } from '../../navigation/tabs.ts'
+import { emptyLayout, type Tab, type TabLayout, tabsMax } from '../../navigation/tab-layout.ts'
+import { findOwnerConnection } from '../../navigation/tabs.ts'
 import { filterState, type TabState } from '../../tab-state/tab-state.ts'
 import { tryParseJson } from '../../../src-main/shared/json/try-parse-json.ts'
 import { hasMessageList } from '../../navigation/topic-set.ts'
-import { restoreTraceTab } from '../../navigation/trace-links.ts'
+import { migrateTab } from '../migration/old-tabs.ts'
 
 const closedTabsMax = 10
 const valueCharsMax = 2_000_000
@@ -54,6 +53,8 @@ const savedTab = z.object({
 })
 const savedEntry = z.object({ id: z.int(), visit: z.int(), url: z.string(), messagesUrl: optionalText })
 const savedValue = z.object({ key: z.string(), owner: z.string(), isDraft: flag, value: z.optional(z.unknown()) })
+export type SavedEntry = z.infer<typeof savedEntry>
+export type SavedValue = z.infer<typeof savedValue>
 
 /** Something that should have been saved, but is too large or not JSON. */
 export interface Omission {
@@ -124,7 +125,7 @@ export function parseWindow(text: string): WindowContent & WindowOrigin & { read
   const content = z.safeParse(savedWindow, tryParseJson(text)).data
   if (content === undefined) return { layout: emptyLayout, states: {}, isDamaged: true }
   let isDamaged = false
-  function parseEach<T>(items: readonly unknown[], parse: (item: unknown) => T | undefined): T[] {
+  function parseEach<Item, T>(items: readonly Item[], parse: (item: Item) => T | undefined): T[] {
     const parsed = items.map(parse).filter(item => item !== undefined)
     isDamaged ||= parsed.length < items.length
     return parsed
@@ -132,13 +133,11 @@ export function parseWindow(text: string): WindowContent & WindowOrigin & { read
   const states = new Map<string, TabState>()
   const all = parseEach(content.tabs, item => {
     const saved = z.safeParse(savedTab, item).data
-    const values = parseEach(saved?.state ?? [], value => z.safeParse(savedValue, value).data)
-    const history =
-      saved &&
-      buildHistory(
-        parseEach(saved.entries, entry => parseEntry(entry, values)),
-        saved.entryId,
-      )
+    const { entries, values } = migrateTab(
+      parseEach(saved?.entries ?? [], entry => z.safeParse(savedEntry, entry).data),
+      parseEach(saved?.state ?? [], value => z.safeParse(savedValue, value).data),
+    )
+    const history = buildHistory(parseEach(entries, parseEntry), saved?.entryId)
     if (saved === undefined || history === undefined || states.has(saved.id)) return undefined
     const { id, usedAt = 0, isPreview, openerId = null } = saved
     states.set(id, Object.fromEntries(values.map(({ key, value, ...entry }) => [key, { ...entry, value, isSaved: true }])))
@@ -154,27 +153,10 @@ export function parseWindow(text: string): WindowContent & WindowOrigin & { read
   return { layout, states: Object.fromEntries(states), isDamaged, savedBy: content.savedBy, openedAddress: content.openedAddress }
 }
 
-function parseEntry(item: unknown, values: readonly z.infer<typeof savedValue>[]): HistoryEntry | undefined {
-  const saved = z.safeParse(savedEntry, item).data
-  const route = saved && routeFromHash(saved.url)
-  if (saved === undefined || route === undefined) return undefined
-  if (route.kind === 'messages' && /^#\/[^/]+\/trace$/.test(saved.url)) {
-    const readField = (name: string) =>
-      values.find(it => it.owner === `trace ${route.connection}` && it.key.includes(`"${name}"`))?.value
-    return { id: saved.id, visit: saved.visit, route: restoreTraceTab(route.connection, readField) }
-  }
+function parseEntry(saved: SavedEntry): HistoryEntry | undefined {
+  const route = routeFromHash(saved.url)
+  if (route === undefined) return undefined
   const messages = routeFromHash(saved.messagesUrl ?? '')
   const hasHiddenList = route.kind === 'topic' && messages?.kind === 'topic'
   return { id: saved.id, visit: saved.visit, route: hasHiddenList ? { ...messages, ...route } : route }
-}
-
-const legacyTabs = z.object({ places: list, active: optionalText })
-
-/** Up to 0.4.0, a window was a list of URLs and the `routeId` of the active one. */
-export function parseLegacyTabs(text: string): TabLayout {
-  const { places = [], active } = z.safeParse(legacyTabs, tryParseJson(text)).data ?? {}
-  const routes = places.slice(0, tabsMax).flatMap<Route>(url => (typeof url === 'string' && routeFromHash(url)) || [])
-  const layout = routes.reduce((opened, route) => withPageOpened(opened, route, createTabId()), emptyLayout)
-  const activeId = active?.replace(/^trace (.*)/, 'messages $1 *')
-  return withTabActive(layout, layout.tabs.find(tab => routeId(tab.history.route) === activeId)?.id ?? null)
 }

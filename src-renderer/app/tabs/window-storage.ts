@@ -10,8 +10,9 @@ import { changeTabs, forgetConnections, useTabs } from '../../navigation/tabs.ts
 import { isSameData } from '../../tab-state/same-data.ts'
 import { useTabStates } from '../../tab-state/tab-state.ts'
 import { showToast } from '../../widgets/dialogs/toasts.ts'
+import { parseLegacyTabs } from '../migration/old-tabs.ts'
 import { followShownConnections } from './address-tabs.ts'
-import { type Omission, parseLegacyTabs, parseWindow, pickSaved, serializeWindow } from './saved-window.ts'
+import { type Omission, parseWindow, pickSaved, serializeWindow } from './saved-window.ts'
 import { workspaceTexts as texts } from './texts.ts'
 import { createThrottledSaver } from './throttled-saver.ts'
 

@@ -3,10 +3,9 @@
 import * as z from 'zod/mini'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
-import { type QueryDraft, type QueryOptions, queryToFilter } from '../../../src-main/shared/query/query-text.ts'
+import { type QueryDraft, type QueryOptions, queryToFilter, type ScanFilter } from '../../../src-main/shared/query/query-text.ts'
 
-/** The filter as the main process expects it. */
-export type ScanFilter = InputOf<'records.scan'>['filter']
+export type { ScanFilter }
 
 export const emptyDraft: QueryDraft = { text: '', caseSensitive: false }
 
@@ -28,9 +27,10 @@ export const draftToFilter = ({ text, caseSensitive }: QueryDraft, options: Quer
 export const splitFilter = (filter: ScanFilter) => (filter.kind === 'all' ? filter.filters : [filter])
 
 /** The inverse of `draftToFilter`. Parts that are neither a query nor JavaScript are left out. */
-export function filterToDraft(filter: ScanFilter): QueryDraft {
-  const query = splitFilter(filter).find(part => part.kind === 'query')
-  const script = splitFilter(filter).find(part => part.kind === 'javascript')
+export function filterToDraft(filter: InputOf<'records.scan'>['filter']): QueryDraft {
+  const parts = filter.kind === 'all' ? filter.filters : [filter]
+  const query = parts.find(part => part.kind === 'query')
+  const script = parts.find(part => part.kind === 'javascript')
   const text = [query?.text, script && `js: ${script.expression}`].filter(Boolean).join(' ')
   return { text, caseSensitive: query?.caseSensitive === true }
 }

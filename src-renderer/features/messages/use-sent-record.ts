@@ -13,7 +13,6 @@ const listsNewRecords = ({ choice, partitions, search, fieldFilters, sorting }: 
   (choice.kind === 'newest' || isLive) &&
   partitions === null &&
   search.draft.text.trim() === '' &&
-  search.linked === undefined &&
   fieldFilters.length === 0 &&
   (sorting?.column ?? 'time') === 'time'
 

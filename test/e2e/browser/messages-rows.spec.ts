@@ -270,7 +270,7 @@ test('follows a key through all topics, and shows what happened to a record', as
     await page.getByRole('button', { name: 'Close the inspector' }).click()
     await expect(history).toBeHidden()
   }
-  await page.goto(page.url().replace(/#.*/, '#/local/trace/record/ledger/0/0/epoch/7'))
+  await page.goto(page.url().replace(/#.*/, '#/local/topic/ledger/messages/record/0/0/selected/0:0/history/7'))
   await expect(inspectorOf(page)).toContainText('has reused this offset')
 
   await test.step('explains a rejected record, which has only a key', async () => {

@@ -361,7 +361,7 @@ test('opens searches from links', async ({ page }) => {
   await open(page, 'sales')
 
   await test.step('starts the search that a link names, and keeps the next one in the address', async () => {
-    await page.evaluate(() => void (location.hash = '#/local/topic/sales/messages/search/open'))
+    await page.evaluate(() => void (location.hash = '#/local/topic/sales/messages/query/open'))
     await expect(found(page, '3')).toBeVisible()
     await workbench(page).search('A-777')
     await expect(page).toHaveURL(/\/query\/A-777$/)
@@ -377,7 +377,7 @@ test('opens searches from links', async ({ page }) => {
 
   await test.step('fits the bar and the line under the table into the window, however crowded', async () => {
     const view = `start/between/from/1000/until/4000000000000/partitions/0,2/isolation/read-uncommitted/markers/shown`
-    await page.evaluate(hash => void (location.hash = hash), `#/local/topic/sales/messages/${view}/search/${'long'.repeat(80)}`)
+    await page.evaluate(hash => void (location.hash = hash), `#/local/topic/sales/messages/${view}/query/${'long'.repeat(80)}`)
     await expect(found(page, '0')).toBeVisible()
     for (const width of [1_440, 1_024, 720]) {
       await page.setViewportSize({ width, height: 800 })

@@ -174,7 +174,7 @@ test('says what a result leaves out, filters Live by a bar, and marks statistics
   await expect(recordRows(page).nth(1)).toContainText('P-3')
   await expect(messagesTable(page)).not.toContainText('P-2')
 
-  await page.goto(page.url().replace(/#.*/, '#/local/trace/key/P-1'))
+  await page.goto(page.url().replace(/#.*/, '#/local/messages/all/isolation/read-uncommitted/query/key:P-1'))
   await expect(messagesTable(page)).toContainText('aborted')
 
   await page.goBack()

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import { hasRegex, listTerms } from '../../../src-main/shared/query/query-node.ts'
-import { addTerm, filterToQuery, formatEquals, queryToFilter } from '../../../src-main/shared/query/query-text.ts'
+import { addTerm, formatEquals, formatWord, queryToFilter } from '../../../src-main/shared/query/query-text.ts'
 import { parseEndTime, parseTime } from '../../../src-main/shared/time/parse-time.ts'
 import { formatField, parseField, type RecordField } from '../../../src-main/contract/fields/record-field.ts'
 import { splitWords } from '../../../src-main/shared/text/text-search.ts'
@@ -123,13 +123,13 @@ describe('writing a query', () => {
     )
   })
 
-  it('keeps the words of an earlier text search, whatever they look like', () => {
+  it('keeps formatted words, whatever they look like', () => {
     fc.assert(
       fc.property(
         anyText.filter(text => text.trim() !== ''),
         text => {
-          const query = filterToQuery({ kind: 'text', text, byWords: true })
-          expect(parseQuery(query?.text ?? '')).toMatchObject({ root: { kind: 'words', words: splitWords(text) }, script: null })
+          const query = splitWords(text).map(formatWord).join(' ')
+          expect(parseQuery(query)).toMatchObject({ root: { kind: 'words', words: splitWords(text) }, script: null })
         },
       ),
       { numRuns: 5_000 },

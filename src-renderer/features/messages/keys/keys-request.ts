@@ -14,7 +14,9 @@ import { useStream } from '../../../bridge/use-stream.ts'
 export type Isolation = ReadContext['isolation']
 
 /** What is read for a table of keys. */
-export type KeysRequest = InputOf<'keys.read'> & Pick<ReadContext, 'isolation' | 'keyDecoder' | 'valueDecoder'>
+export type KeysRequest = InputOf<'keys.read'> &
+  Pick<ReadContext, 'isolation' | 'keyDecoder' | 'valueDecoder'> &
+  Pick<KeysRequestInput, 'filter'>
 
 export interface KeysRequestInput {
   readonly connection: string

@@ -50,7 +50,7 @@ export interface KeyListInput {
 
 /** The state of the keys table: filter, sort order, columns and loaded rows. */
 export function useKeyList({ request, moments, progress, narrowing: keySearch, mayLackEarlierValues }: KeyListInput) {
-  const { connection, topic, filter = null } = request
+  const { connection, topic, filter } = request
   const isCompared = moments.since !== undefined
   const mode = isCompared ? 'compared' : 'plain'
   const { text: keySearchText, caseSensitive } = keySearch

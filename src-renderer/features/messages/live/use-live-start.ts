@@ -3,7 +3,7 @@ import { useEffect } from 'react'
 import type { LogEnds, SetTailItem } from '../../../../src-main/contract/views/search.ts'
 import { hasEndOffsets } from '../../../../src-main/shared/text/offset-text.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
-import { isLiveList, type ListProps } from '../reading/list-state.ts'
+import type { ListProps } from '../reading/list-state.ts'
 import { type ListContext, toSetRequest } from '../reading/read-context.ts'
 import type { Pager } from '../reading/use-session.ts'
 import type { ScanResult } from '../scan/use-search.ts'
@@ -34,7 +34,7 @@ function findStoredRowsEnd(context: ListContext, scan: ScanResult | null, pager:
 
 /** Returns null if the list has no open end, or until its start is known. */
 export function useLiveStart({ list, changeList }: ListProps, context: ListContext, scan: ScanResult | null, pager: Pager) {
-  const isLive = isLiveList(list)
+  const isLive = list.isLive === true
   const isCleared = list.choice.kind === 'live'
   const start = list.liveStart ?? null
   const needsStart = isLive && start === null

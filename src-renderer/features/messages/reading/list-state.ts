@@ -36,7 +36,7 @@ export interface ListState {
   /** Where the search that this one refines has read its large topics. */
   readonly aroundMs?: readonly number[] | undefined
   readonly fieldFilters: readonly FieldValueFilter[]
-  /** Whether new records are added as they arrive. A tab of an earlier release has only the choice `live`, so use `isLiveList`. */
+  /** Whether new records are added as they arrive. */
   readonly isLive?: boolean | undefined
   /** Where Live was first switched on in this range, or where the list was cleared. */
   readonly liveStart?: LogEnds | undefined
@@ -50,8 +50,6 @@ export interface ListState {
   /** Whether the inspector is open for the selected record. */
   readonly isInspecting: boolean
 }
-
-export const isLiveList = ({ isLive, choice }: Pick<ListState, 'isLive' | 'choice'>): boolean => isLive ?? choice.kind === 'live'
 
 export interface ListProps {
   readonly list: ListState
@@ -76,7 +74,7 @@ const topicId = z.nullable(z.string())
 const logEnd = z.extend(recordPosition, { topic: z.exactOptional(z.string()), topicId: z.exactOptional(topicId) })
 const logEnds = z.object({ topicId, offsets: z.array(logEnd) })
 
-const listState = z.object({
+export const listState = z.object({
   choice: startChoice,
   searchesNewestFirst: z.optional(z.literal(true)),
   chosenAtMs: z.number(),
@@ -86,7 +84,6 @@ const listState = z.object({
   search: z.object({
     draft: draftSchema,
     submitted: z.nullable(z.extend(draftSchema, { nowMs: z.number() })),
-    linked: z.optional(z.string()),
   }),
   origin: z.optional(z.extend(recordPosition, { topic: z.string() })),
   aroundMs: z.optional(z.array(z.number())),

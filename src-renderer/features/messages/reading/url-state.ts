@@ -6,7 +6,7 @@ import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts
 import { searchToUrlState, searchFromUrlState } from '../scan/search.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
 import { initialChoice, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
-import { isLiveList, type ListState } from './list-state.ts'
+import type { ListState } from './list-state.ts'
 import { isSameData } from '../../../tab-state/same-data.ts'
 import { parseRowKey, rowKey } from './row-window.ts'
 
@@ -28,7 +28,7 @@ type UrlBackedState = Pick<
 /** Returns only what differs from a newly opened tab. `openedAt` is the record or time at which the tab was opened, if any. */
 export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | undefined): MessagesShown | undefined {
   const { kind, offset, timestampMs, untilMs } = view.choice
-  const isLive = isLiveList(view)
+  const isLive = view.isLive === true
   const hasTime = kind === 'time' || kind === 'between'
   // The record at which the tab was opened is already in the URL. Otherwise, `newest` is the default unless `openedAt` is set.
   const isStartImplied = kind === 'record' || (kind === 'newest' && openedAt === undefined && !view.searchesNewestFirst)

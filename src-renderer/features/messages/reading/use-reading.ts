@@ -1,12 +1,11 @@
 import { useMemo } from 'react'
-import * as z from 'zod/mini'
 import { useChosenDecoders, useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import { clearScan, pagesField, scanField } from '../scan/scan-runs.ts'
 import { resolveRange, type StartChoice } from '../toolbar/start-choice.ts'
 import type { ListContext, ListSource } from './read-context.ts'
-import { isLiveList, type ListProps, type ListState } from './list-state.ts'
-import { savedField, useFieldHandle, useTabState } from '../../../tab-state/tab-state.ts'
+import type { ListProps, ListState } from './list-state.ts'
+import { useFieldHandle } from '../../../tab-state/tab-state.ts'
 import { clampToLaunch } from '../../../common/query-box/query-draft.ts'
 import { activeSearch } from '../scan/search.ts'
 
@@ -34,8 +33,6 @@ export interface MessageReading extends ReadingChoices {
   readonly forgetLog: (topic: string) => void
 }
 
-/** Where tabs of version 0.6.0 have their muted topics. */
-const releasedMutedField = savedField('messages.muted', z.array(z.string()), [])
 const noTopics: readonly string[] = []
 
 /** The range to read while the chosen one is incomplete. */
@@ -43,7 +40,7 @@ const newestRecords = { start: { kind: 'newest' }, untilMs: null } as const
 
 /** What the user has chosen in the Messages toolbar: where to start reading, which records to include, and their order. */
 export function useReading(source: ListSource, { list, changeList }: ListProps): MessageReading {
-  const { partitions, isolation, showControl, sorting = null } = list
+  const { partitions, isolation, showControl, sorting = null, isLive = false, muted = noTopics } = list
   const isSetSearch = 'topics' in source && (activeSearch(list.search) !== null || list.fieldFilters.length > 0)
   const startsAtOldest = isSetSearch && list.choice.kind === 'newest' && list.searchesNewestFirst !== true
   const shownChoice = useMemo(
@@ -51,9 +48,6 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
     [startsAtOldest, list.choice],
   )
   const context = useListContext(source, { ...list, choice: shownChoice })
-  const isLive = isLiveList(list)
-  const [releasedMuted] = useTabState(releasedMutedField)
-  const muted = list.muted ?? (isLive && list.isLive === undefined ? releasedMuted : noTopics)
   const scanHandle = useFieldHandle(scanField)
   const pagesHandle = useFieldHandle(pagesField)
   return useMemo((): MessageReading => {
@@ -90,7 +84,7 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       },
       setSorting: next => changeList({ sorting: next }),
       isLive,
-      setLive: next => changeList({ isLive: next, muted }),
+      setLive: next => changeList({ isLive: next }),
       muted,
       setMuted: next => changeList({ muted: next }),
       forgetLog(topic) {

@@ -3,50 +3,23 @@ import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
 import { type Condition, listTerms, type ValueTest } from '../../../../src-main/shared/query/query-node.ts'
 import { escapeRegExp } from '../../../../src-main/shared/query/query-text.ts'
 import { formatFieldValue } from '../../../../src-main/shared/wording/stats-text.ts'
-import type { SearchScope } from '../../../../src-main/shared/text/text-search.ts'
-import { texts } from './texts.ts'
 import { type ScanFilter, filterToDraft } from '../../../common/query-box/query-draft.ts'
 import { foldPattern } from '../../../../src-main/shared/text/fold-case.ts'
 import { formatSpacedHex, parseHexId } from '../../../../src-main/shared/text/hex-bytes.ts'
 
-const words = texts.filterText
-
-/** A short description, such as `text “A-1009” in key`. */
+/** A short description, such as `total>100 and status = PAID`. */
 export function filterText(filter: ScanFilter): string {
   switch (filter.kind) {
     case 'query':
       return filter.text
-    case 'text':
-      return words.text(
-        filter.text,
-        filter.isWhole === true ? words.asWholeKey : scopeText(filter.in),
-        filter.caseSensitive === true,
-      )
-    case 'regex':
-      return `/${filter.pattern}/${filter.caseSensitive === true ? '' : 'i'}${scopeText(filter.in)}`
-    case 'header':
-      return typeof filter.value === 'string' ? words.headerWith(filter.name, filter.value) : words.header(filter.name)
-    case 'path': {
-      if (filter.operator === 'exists') return words.exists(filter.path)
-      const isOperandEmpty = (filter.operand ?? '') === ''
-      return `${filter.path} ${filter.operator} ${isOperandEmpty ? '“”' : filter.operand}`
-    }
     case 'javascript':
       return filter.expression.replaceAll(/\s+/g, ' ')
-    case 'exactKey':
-      return words.exactKey
-    case 'key': {
-      const mentionsCaseSensitivity = false
-      return words.text(filter.text, words.asWholeKey, mentionsCaseSensitivity)
-    }
     case 'field':
-      return filter.equals === null ? words.missing(filter.field) : `${filter.field} = ${formatFieldValue(filter.equals)}`
+      return filter.equals === null ? `${filter.field} missing` : `${filter.field} = ${formatFieldValue(filter.equals)}`
     case 'all':
       return filter.filters.map(filterText).join(' and ')
   }
 }
-
-const scopeText = (scope: SearchScope | undefined): string => (scope === undefined || scope === 'any' ? '' : words.scope(scope))
 
 /**
  * Returns a global pattern for the text to highlight in matching rows, or null if there is none. For example, the query

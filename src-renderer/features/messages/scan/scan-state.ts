@@ -5,6 +5,7 @@
 // `remaining` is 400 to 1,000, and the first run's counts move from `now` to `before`.
 // A scan can also be *extended*, by a run that searches only the records that have arrived since.
 // `scanReducer` builds the state. The functions after it derive what the UI shows: totals, progress and status texts.
+import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import { compareByTime } from '../../../../src-main/shared/fields/view-order.ts'
@@ -38,7 +39,7 @@ export const rowsKeptMax = 100_000
 export type ScanRequest = ListContext &
   Pick<InputOf<'topicSet.scan'>, 'hitsMax' | 'fields' | 'plan' | 'origin'> & {
     /** Null for the pages of a topic set. */
-    readonly filter: InputOf<'records.scan'>['filter'] | null
+    readonly filter: ScanFilter | null
   }
 
 /** A scan's request, together with its state. */

@@ -1,12 +1,8 @@
-// Keeps the user's recent searches in the preferences, and migrates the searches that earlier releases have stored.
-// The field names in this file are part of the stored format.
-import type { SavedSearch } from '../../../../src-main/contract/calls/saved.ts'
+// Keeps the user's recent searches in the preferences. The field names in this file are part of the stored format.
 import { isObject } from '../../../../src-main/shared/json/is-object.ts'
-import { filterToQuery, type QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
-import { isStringList } from '../../../preferences/use-remembered.ts'
+import type { QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
+import { useRemembered } from '../../../preferences/use-remembered.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
-import { filterText } from './filter-draft.ts'
-import { readLegacyDraft } from './released-drafts.ts'
 
 interface StoredQuery {
   readonly query: string
@@ -34,6 +30,7 @@ export interface SearchHistory {
 
 export const toTopicKey = (connection: string, topic: string): string => `${connection} ${topic}`
 
+export const historyKey = 'scan.history'
 export const noHistory: SearchHistory = { pins: [], recent: [] }
 const pinsMax = 200
 const recentMax = 40
@@ -54,13 +51,14 @@ export const isSearchHistory = (value: unknown): value is SearchHistory =>
 const isPin = (value: unknown): value is Pin =>
   isObject(value) && typeof value.name === 'string' && typeof value.topic === 'string'
 
-const hasQuery = (value: unknown): value is Record<string, unknown> =>
-  isObject(value) && typeof value.query === 'string' && typeof value.caseSensitive === 'boolean'
-
-const isRecent = (value: unknown): value is RecentSearch => hasQuery(value) && typeof value.topic === 'string'
+const isRecent = (value: unknown): value is RecentSearch =>
+  isObject(value) &&
+  typeof value.query === 'string' &&
+  typeof value.caseSensitive === 'boolean' &&
+  typeof value.topic === 'string'
 
 /** Drops the oldest recent searches, then the oldest pins, until everything fits. */
-function trimToLimits(history: SearchHistory): SearchHistory {
+export function trimToLimits(history: SearchHistory): SearchHistory {
   let pins = history.pins.slice(0, pinsMax)
   let recent = history.recent.slice(0, recentMax)
   while (JSON.stringify({ pins, recent }).length > charsMax) {
@@ -89,25 +87,4 @@ export const shortenLabel = (text: string): string =>
 export const isPinnedTo = ({ pins }: SearchHistory, name: string, topic: string): boolean =>
   pins.some(pin => pin.name === name && pin.topic === topic)
 
-/** Converts the searches of earlier releases. Instead of a query text, each of them stored the fields of a filter form, as `draft`. */
-export function migrateSearches(stored: unknown): { readonly saved: readonly SavedSearch[]; readonly history: SearchHistory } {
-  const migrateList = (name: string) => (isObject(stored) && Array.isArray(stored[name]) ? stored[name].map(migrateEntry) : [])
-  const saved = migrateList('saved').filter(isSaved)
-  const pins = saved.flatMap(({ name, pinnedTo }) => pinnedTo.map(topic => ({ name, topic })))
-  return {
-    saved: saved.map(({ name, query, caseSensitive }) => ({ name, query, caseSensitive })),
-    history: { pins, recent: migrateList('recent').filter(isRecent) },
-  }
-}
-
-function migrateEntry(entry: unknown): unknown {
-  const { draft, ...otherFields } = isObject(entry) ? entry : {}
-  const filter = readLegacyDraft(draft)
-  if (filter === null) return null
-  // A filter with an invalid JSON path cannot be converted to a query. Its description is stored instead, so that the text is not lost.
-  const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }
-  return { ...otherFields, ...toStored(query) }
-}
-
-const isSaved = (value: unknown): value is SavedSearch & { readonly pinnedTo: string[] } =>
-  hasQuery(value) && typeof value.name === 'string' && isStringList(value.pinnedTo)
+export const useSearchHistory = () => useRemembered(historyKey, noHistory, isSearchHistory)

@@ -3,11 +3,10 @@
 // A query may end in JavaScript after `js:`. The last part of this file keeps the search in the URL.
 import { type ParsedQuery, parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
 import { hasRegex, listTerms } from '../../../../src-main/shared/query/query-node.ts'
-import { filterToQuery, type QueryDraft, removeScript } from '../../../../src-main/shared/query/query-text.ts'
+import { type QueryDraft, removeScript } from '../../../../src-main/shared/query/query-text.ts'
 import type { RecordField } from '../../../../src-main/contract/fields/record-field.ts'
 import type { MessagesShown } from '../../../navigation/topic-address.ts'
 import { emptyDraft, isSameDraft } from '../../../common/query-box/query-draft.ts'
-import { readLegacyDraft, readLegacyLink } from './released-drafts.ts'
 
 /** The state of the search field. */
 export interface Search {
@@ -15,8 +14,6 @@ export interface Search {
   readonly draft: QueryDraft
   /** The content when the user last pressed Enter. Times such as `-15m` refer to that moment. */
   readonly submitted: (QueryDraft & { readonly nowMs: number }) | null
-  /** A search from a link that an earlier release created, if it cannot be expressed as a query. It is shown as a chip. */
-  readonly linked?: string | undefined
 }
 
 export const noSearch: Search = { draft: emptyDraft, submitted: null }
@@ -38,9 +35,9 @@ export const searchFor = ({ text, caseSensitive }: QueryDraft, nowMs: number): S
  */
 export function applyEdit(search: Search, draft: QueryDraft): Search {
   const { submitted } = search
-  if (draft.text.trim() === '') return { ...search, draft, submitted: null }
+  if (draft.text.trim() === '') return { draft, submitted: null }
   const isOnlyCaseToggled = submitted !== null && draft.text === search.draft.text && isSameDraft(search.draft, submitted)
-  return { ...search, draft, submitted: isOnlyCaseToggled ? { ...submitted, caseSensitive: draft.caseSensitive } : submitted }
+  return { draft, submitted: isOnlyCaseToggled ? { ...submitted, caseSensitive: draft.caseSensitive } : submitted }
 }
 
 /**
@@ -120,7 +117,7 @@ export const hasCode = (text = ''): boolean => removeCode(text) !== text.trim()
 export const mustWaitForEnter = (text: string): boolean => hasCode(text) || hasRegex(parseQuery(text).root)
 
 type SearchUrlState = {
-  readonly [Name in 'query' | 'draft' | 'case' | 'search' | 'filter' | 'typed']?: MessagesShown[Name] | undefined
+  readonly [Name in 'query' | 'draft' | 'case']?: MessagesShown[Name] | undefined
 }
 
 /** `query` is the submitted search, and `draft` is the content of the field if that differs. */
@@ -131,7 +128,6 @@ export function searchToUrlState(search: Search): SearchUrlState {
     query: query || undefined,
     draft: draft === query ? undefined : draft || undefined,
     case: search.draft.caseSensitive && draft !== '' ? 'match' : undefined,
-    search: search.linked,
   }
 }
 
@@ -140,29 +136,10 @@ export function searchToUrlState(search: Search): SearchUrlState {
  * worker busy.
  */
 export function searchFromUrlState(state: SearchUrlState, nowMs: number): Search {
-  if (state.query === undefined && state.draft === undefined) return searchFromLegacyLink(state, nowMs)
   const caseSensitive = state.case === 'match'
   const text = removeCode(state.query)
   return {
     draft: { text: removeCode(state.draft) || text, caseSensitive },
     submitted: hasRegex(parseQuery(text).root) ? null : searchFor({ text, caseSensitive }, nowMs).submitted,
-    // The parameter `search` comes from a link of an earlier release. It is kept only if it can be read.
-    linked: readLegacyLink(state.search) === null ? undefined : state.search,
   }
-}
-
-/**
- * Reads a link from an earlier release. `search` was its submitted search, and `filter` or `typed` was the text that narrowed the rows.
- * If a link has both, they cannot be merged into one query, because each has its own options. The search then becomes `linked`.
- */
-function searchFromLegacyLink({ filter, typed, search }: SearchUrlState, nowMs: number): Search {
-  const narrowingFilter = filter === undefined ? readLegacyLink(typed) : readLegacyDraft({ text: filter })
-  const legacySearch = readLegacyLink(search)
-  if (legacySearch !== null && narrowingFilter === null) {
-    // `filterToQuery` returns undefined for a search that no query can express. Such a search becomes `linked` too.
-    const query = filterToQuery(legacySearch)
-    if (query !== undefined) return searchFor(query, nowMs)
-  }
-  const narrowingDraft = narrowingFilter === null ? undefined : filterToQuery(narrowingFilter)
-  return { draft: narrowingDraft ?? emptyDraft, submitted: null, linked: legacySearch === null ? undefined : search }
 }

@@ -21,17 +21,6 @@ export const texts = {
   },
 
   /** How a filter is named in menus and titles. */
-  filterText: {
-    exactKey: 'this key',
-    asWholeKey: ' as the whole key',
-    text: (text: string, scope: string, matchesCase: boolean) => `“${text}”${scope}${matchesCase ? ', match case' : ''}`,
-    scope: (scope: string) => ` in ${scope}`,
-    header: (name: string) => `header ${name}`,
-    headerWith: (name: string, text: string) => `header ${name} contains “${text}”`,
-    exists: (path: string) => `${path} exists`,
-    missing: (field: string) => `${field} missing`,
-  },
-
   scanRange: {
     wholeTopic: 'the whole topic',
     fromOffset: (offset: number) => `from offset ${formatCount(offset)}`,

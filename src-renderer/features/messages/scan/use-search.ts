@@ -11,9 +11,7 @@ import { type ListContext, toListName } from '../reading/read-context.ts'
 import { draftToFilter, type ScanFilter, clampToLaunch } from '../../../common/query-box/query-draft.ts'
 import { isSearchDueField } from '../../../common/records/find-in-all-topics.ts'
 import { combineFilters, type FieldValueFilter } from './field-filters.ts'
-import { readLegacyLink } from './released-drafts.ts'
-import { withRecentSearch, toTopicKey } from './search-history.ts'
-import { useSearchHistory } from './search-storage.ts'
+import { withRecentSearch, toTopicKey, useSearchHistory } from './search-history.ts'
 import { cancelScan, clearScan, startScan, pinScan, scanField, type ScanHandle } from './scan-runs.ts'
 import { toScanCoverage, describeScanFailure, startedScan, type ScanRequest, type ScanRun, mergeRows } from './scan-state.ts'
 import { canSearch, activeSearch, listFields, searchFor, type Search } from './search.ts'
@@ -39,7 +37,7 @@ export interface Searching {
   readonly setSearch: (search: Search) => void
   /** Starts a search from the current position, even if it repeats the previous one. An invalid query only fills the field. */
   readonly submit: (draft: QueryDraft) => void
-  /** The filter of the submitted query, as long as the field still contains it, combined with that of a link (`search.linked`). */
+  /** The filter of the submitted query, as long as the field still contains it. */
   readonly submittedFilter: ScanFilter | null
   /** Filters that the user has chosen among the values of the records' fields, in addition to the query. */
   readonly fieldFilters: readonly FieldValueFilter[]
@@ -90,7 +88,7 @@ export function useSearch({ list, changeList }: ListProps, { context, fields, is
   const submit = (draft: QueryDraft) => {
     const isRefinement = search.submitted !== null && draft.text.includes(search.submitted.text)
     changeList({
-      search: { ...search, ...searchFor(draft, Date.now()) },
+      search: searchFor(draft, Date.now()),
       ...(isRefinement ? keepParts() : { origin: undefined, aroundMs: undefined }),
     })
     if (!canSearch(draft)) return
@@ -101,10 +99,10 @@ export function useSearch({ list, changeList }: ListProps, { context, fields, is
 
   // The active query is the submitted one, unless the user has since edited the field so that its hits no longer apply. It is then null.
   const activeQuery = useMemo(() => activeSearch(search), [search])
-  const submittedFilter = useMemo(() => {
-    const queryFilter = activeQuery && draftToFilter(activeQuery, { timeZone, nowMs: clampToLaunch(activeQuery.nowMs) })
-    return combineFilters([queryFilter, toLinkFilter(search.linked, timeZone)])
-  }, [activeQuery, search.linked, timeZone])
+  const submittedFilter = useMemo(
+    () => activeQuery && draftToFilter(activeQuery, { timeZone, nowMs: clampToLaunch(activeQuery.nowMs) }),
+    [activeQuery, timeZone],
+  )
   const filter = useMemo(() => combineFilters([submittedFilter, ...fieldFilters]), [submittedFilter, fieldFilters])
   const queryFields = useMemo(() => listFields(activeQuery?.text ?? ''), [activeQuery?.text])
   const request = useMemo((): ScanRequest | null => {
@@ -116,12 +114,6 @@ export function useSearch({ list, changeList }: ListProps, { context, fields, is
   const keepsHits = search.submitted !== null
   const scan = useScan(scanField, request, { keepsHits })
   return { search, setSearch, submit, submittedFilter, fieldFilters, setFieldFilters, filter, queryFields, scan }
-}
-
-/** Links from earlier releases may have a search that cannot be written as a query. It is kept apart from the search field. */
-function toLinkFilter(linkedSearch: Search['linked'], timeZone: string): ScanFilter | null {
-  const linkFilter = readLegacyLink(linkedSearch)
-  return linkFilter?.kind === 'text' || linkFilter?.kind === 'path' ? { ...linkFilter, timeZone } : linkFilter
 }
 
 /** Adds a condition to the query, and runs it. Returns the new query. */

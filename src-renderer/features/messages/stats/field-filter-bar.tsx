@@ -2,7 +2,6 @@ import { X } from 'lucide-react'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { withoutField } from '../scan/field-filters.ts'
 import { filterText } from '../scan/filter-draft.ts'
-import { readLegacyLink } from '../scan/released-drafts.ts'
 import type { Searching } from '../scan/use-search.ts'
 import { texts } from './texts.ts'
 import styles from './stats.module.css'
@@ -12,24 +11,17 @@ import styles from './stats.module.css'
  * filters stay when the panel is closed.
  */
 export function FieldFilterBar({ searching }: { readonly searching: Searching }) {
-  const { fieldFilters, setFieldFilters, search, setSearch } = searching
-  // A link from an earlier release may contain a filter that the search field cannot express. It gets a chip too.
-  const filterFromOldLink = readLegacyLink(search.linked)
-  const filters = filterFromOldLink === null ? fieldFilters : [filterFromOldLink, ...fieldFilters]
-  if (filters.length === 0) return null
+  const { fieldFilters, setFieldFilters } = searching
+  if (fieldFilters.length === 0) return null
   return (
     <div className={styles.filters} role="group" aria-label={texts.filters}>
       <span className="muted">{texts.filteredTo}</span>
-      {filters.map(filter => (
+      {fieldFilters.map(filter => (
         <Button
           key={filterText(filter)}
           aria-label={texts.removeFilter(filterText(filter))}
           title={texts.removeFilter(filterText(filter))}
-          onClick={() =>
-            filter.kind === 'field'
-              ? setFieldFilters(withoutField(fieldFilters, filter.field))
-              : setSearch({ ...search, linked: undefined })
-          }
+          onClick={() => setFieldFilters(withoutField(fieldFilters, filter.field))}
         >
           <span className="cut mono">{filterText(filter)}</span>
           <X aria-hidden />

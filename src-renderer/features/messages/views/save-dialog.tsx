@@ -11,7 +11,6 @@ import { Facts } from '../../../widgets/layout/layout.tsx'
 import { useNow } from '../../../widgets/display/states.tsx'
 import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { filterText } from '../scan/filter-draft.ts'
-import { readLegacyLink } from '../scan/released-drafts.ts'
 import { shortenLabel } from '../scan/search-history.ts'
 import { texts as messagesTexts } from '../texts.ts'
 import { texts as timeTexts } from '../../../common/time/texts.ts'
@@ -58,7 +57,8 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
     const replacedView = findSavedView(name)
     return replacedView && { action: labels.replace, hint: labels.replaces(shortenLabel(summarizeView(replacedView))) }
   }
-  const unsavedFilterTexts = listUnsavedFilters(messages.searching).map(filterText)
+  // A view cannot store the filters on single fields.
+  const unsavedFilterTexts = messages.searching.fieldFilters.map(filterText)
   return (
     <NameDialog
       title={labels.title}
@@ -72,15 +72,6 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
       {unsavedFilterTexts.length > 0 && <p className="warn">{labels.leftOut(unsavedFilterTexts.join(', '))}</p>}
     </NameDialog>
   )
-}
-
-/**
- * Besides its query, the page may have filters on single fields, and a filter from a link that an earlier release has created. A view
- * cannot store either kind, so the dialog warns about them.
- */
-function listUnsavedFilters({ fieldFilters, search }: Messages['searching']) {
-  const linkedFilter = readLegacyLink(search.linked)
-  return linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
 }
 
 function buildViewFromPage({ context, reading, searching, loadedRows, fields }: Messages, columns: ColumnsInView | null) {

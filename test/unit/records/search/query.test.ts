@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
-import { filterToQuery } from '../../../../src-main/shared/query/query-text.ts'
+import { formToQuery } from '../../../../src-renderer/app/migration/old-searches.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import type { Filter } from '../../../../src-main/records/search/filters/record-filter.ts'
@@ -230,7 +230,7 @@ describe('a field that no record has', () => {
   })
 })
 
-it('a filter of an earlier release finds the same records as a query', async () => {
+describe('a search form of an earlier release', () => {
   const records = [
     {
       key: bytesOf('C-1'),
@@ -240,35 +240,35 @@ it('a filter of an earlier release finds the same records as a query', async () 
     { key: bytesOf('c-10'), value: bytesOf('{"a":"X/OR","n":50,"value":{"n":1}}'), headers: [{ key: 'web', value: null }] },
     { key: bytesOf('x -y'), value: bytesOf('{"a":"y*","n":"7"}') },
   ]
-  const scopes = ['any', 'key', 'value', 'headers'] as const
-  const filters: Filter[] = [
-    ...scopes.flatMap(scope =>
-      ['x -y', 'OR', 'web', 'c-1', 'y*', '"x -y"'].flatMap((text): Filter[] => [
-        { kind: 'text', text, in: scope, byWords: true, caseSensitive: false },
-        { kind: 'text', text, in: scope, byWords: true, caseSensitive: true },
-        { kind: 'regex', pattern: `${text}|X/`, in: scope, caseSensitive: false },
-      ]),
-    ),
-    { kind: 'text', text: 'C-1', in: 'key', isWhole: true, caseSensitive: false },
-    { kind: 'header', name: 'web', value: null },
-    { kind: 'header', name: 'h.1', value: 'We' },
-    ...(['=', '!=', '<', '>=', 'contains', 'exists'] as const).flatMap(operator =>
-      [
-        ['n', '5'],
-        ['a', 'y*'],
-        ['a', 'X'],
-        ['size', 'XL'],
-        ['value.n', '1'],
-      ].map(([path = '', operand = '']): Filter => ({ kind: 'path', path, operator, operand })),
-    ),
-    { kind: 'path', path: 'c', operator: 'exists', operand: '' },
-  ]
-  for (const filter of sampleCases(filters, 30)) {
-    const query = filterToQuery(filter)
-    // In a query, a leading `value.` also means the value itself.
-    const isWider = filter.kind === 'path' && filter.path.startsWith('value.')
-    const { found } = await search(filter, records)
-    const expected: unknown = isWider ? expect.arrayContaining(found) : found
-    expect((await search({ kind: 'query', text: '', ...query }, records)).found, query?.text).toEqual(expected)
-  }
+  const find = async (form: object) => (await search({ kind: 'query', text: '', ...formToQuery(form) }, records)).found
+
+  it('finds the same text as a query', async () => {
+    const cases = (['any', 'key', 'value', 'headers'] as const).flatMap(place =>
+      ['x -y', 'OR', 'web', 'c-1', 'y*', '"x -y"'].flatMap(text =>
+        [true, false].map(caseSensitive => ({ place, text, caseSensitive })),
+      ),
+    )
+    for (const form of sampleCases(cases, 10)) {
+      const options = { in: form.place, caseSensitive: form.caseSensitive }
+      expect(await find(form)).toEqual(
+        (await search({ kind: 'text', text: form.text, byWords: true, ...options }, records)).found,
+      )
+      const pattern = `${form.text}|X/`
+      expect(await find({ ...form, kind: 'regex', text: pattern })).toEqual(
+        (await search({ kind: 'regex', pattern, ...options }, records)).found,
+      )
+    }
+  })
+
+  it.each([
+    [{ kind: 'key', text: 'C-1', isWhole: true }, [0]],
+    [{ kind: 'header', headerName: 'web' }, [1]],
+    [{ kind: 'header', headerName: 'h.1', headerValue: 'We' }, [0]],
+    [{ kind: 'path', path: 'n', operator: '>=', operand: '7' }, [1, 2]],
+    [{ kind: 'path', path: 'size', operator: '!=', operand: 'S' }, [0]],
+    [{ kind: 'path', path: 'a', operator: '=', operand: 'y*' }, [2]],
+    [{ kind: 'path', path: 'a', operator: 'contains', operand: 'X' }, [1]],
+    [{ kind: 'path', path: 'value.n', operator: '=', operand: '1' }, [1]],
+    [{ kind: 'path', path: 'c', operator: 'exists' }, [0]],
+  ])('%o finds %j', async (form, offsets) => expect(await find(form)).toEqual(offsets))
 })

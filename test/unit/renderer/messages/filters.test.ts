@@ -5,7 +5,6 @@ import { buildHighlight } from '../../../../src-renderer/features/messages/scan/
 import {
   isPinnedTo,
   isSearchHistory,
-  migrateSearches,
   noHistory,
   listRecentSearches,
   withRecentSearch,
@@ -41,7 +40,7 @@ describe('a query', () => {
     ['/\\\\*a/', 'aa', null],
     ['js: true', 'true', null],
   ])('%s highlights in %j: %j', (text, content, expected) => {
-    const pattern = buildHighlight(filterParser.parse(draftToFilter(draft(text))))
+    const pattern = buildHighlight(draftToFilter(draft(text)) ?? expect.unreachable())
     expect(pattern && content.match(pattern)).toEqual(expected)
   })
 })
@@ -49,38 +48,6 @@ describe('a query', () => {
 describe('saved searches', () => {
   const filled = draft('total>100', true)
   const other = draft('other')
-
-  const modes = {
-    kind: 'text',
-    text: '',
-    place: 'any',
-    caseSensitive: false,
-    headerName: '',
-    headerValue: '',
-    path: '',
-    operator: '=',
-    operand: '',
-    expression: '',
-  }
-  it.each([
-    [{ text: 'urn:7 -x OR' }, '\\urn:7 \\-x \\OR', false],
-    [{ text: 'a', place: 'value', caseSensitive: true }, 'value:*a*', true],
-    [{ kind: 'regex', text: 'a/b' }, '/a\\/b/', false],
-    [{ kind: 'key', text: 'C-1', isWhole: true }, 'key:C-1', false],
-    [{ kind: 'header', headerName: 'carrier', headerValue: 'dhl', text: 'unused' }, 'header.carrier:*dhl*', true],
-    [{ kind: 'path', path: 'size', operator: '>', operand: '7' }, 'value.size>7', false],
-    [{ kind: 'path', path: 'status === "paid"' }, 'status=paid', false],
-    [{ kind: 'path', path: 'city contains Ber' }, 'city:*Ber*', true],
-    [{ kind: 'path', path: 'a[', operand: '1' }, 'a[ = 1', false],
-    [{ kind: 'javascript', expression: 'value.a > 1' }, 'js: value.a > 1', false],
-  ])('of an earlier release, %o, become %s', (fields, query, caseSensitive) => {
-    const released = { ...modes, ...fields }
-    const stored = { saved: [{ name: 'n', draft: released, pinnedTo: ['t'] }], recent: [{ topic: 't', draft: released }] }
-    expect(migrateSearches(stored)).toEqual({
-      saved: [{ name: 'n', query, caseSensitive }],
-      history: { pins: [{ name: 'n', topic: 't' }], recent: [{ topic: 't', query, caseSensitive }] },
-    })
-  })
 
   it('are pinned per topic', () => {
     const kept = { ...noHistory, pins: [{ name: 'mine', topic: 'local orders' }] }

@@ -93,20 +93,6 @@ describe('a link', () => {
     const search = searchFromUrlState({ query }, 0)
     expect([search.draft.text, ...shown(search)]).toEqual([query, undefined, ''])
   })
-  it.each([
-    [{ search: 'city:Lyon' }, { query: String.raw`\city:Lyon` }],
-    [{ search: '{"kind":"key","text":"C","caseSensitive":true}' }, { query: 'key:*C*', case: 'match' }],
-    [{ filter: '-a' }, { draft: String.raw`\-a` }],
-    [{ typed: '{"kind":"path","path":"total","operator":">","operand":"7"}' }, { draft: 'total>7' }],
-    [
-      { search: 'head', filter: 'Lyon' },
-      { search: 'head', draft: 'Lyon' },
-    ],
-    [{ search: '{"kind":"javascript","expression":"true"}', typed: '{"kind":"regex","text":"a"}' }, {}],
-    [{ search: '{"text":1}', typed: '{' }, {}],
-  ])('of an earlier release, %o, becomes %o', (released, expected) => {
-    expect(searchToUrlState(searchFromUrlState(released, 0))).toEqual(expected)
-  })
   const opened = (path: string) => {
     const route = topicAddress.read(`orders/messages/${path}`.split('/'))
     return { view: viewFromUrlState(route?.shown, route?.at), at: route?.at }
@@ -115,7 +101,7 @@ describe('a link', () => {
     'start/between/from/1000/until/2000/partitions/0,2/query/head/draft/head Lyon/case/match',
     'start/offset/offset/0:2 1:0/isolation/read-uncommitted/markers/shown',
     'record/3/1200/partitions/3/query/head',
-    'time/1000/start/newest/draft/Lyon/search/head',
+    'time/1000/start/newest/draft/Lyon',
     'query/head/where/[{"field":"key","type":"string","value":"A"},{"field":"value.city"}]',
   ])('%s survives a round trip', path => {
     const { view, at } = opened(path)

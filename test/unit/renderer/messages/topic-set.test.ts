@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { noExplanation } from '../../../../src-main/shared/query/explanation.ts'
-import { parseWindow } from '../../../../src-renderer/app/tabs/saved-window.ts'
 import {
   emptyOpenEnd,
   type OpenEnd,
@@ -54,28 +53,6 @@ it.each([{ kind: 'all' }, { kind: 'names', names: ['a', 'query'] }, { kind: 'pat
     expect(routeFromHash(routeToHash(route))).toEqual(route)
   },
 )
-
-it.each([
-  ['', { topics: { kind: 'all' } }],
-  ['/any/A-1', { shown: { query: 'A-1', case: 'match', start: 'last-1h' } }],
-  [
-    '/headers/4bf9/10000000',
-    { shown: { query: 'header.*:*4bf9*', start: 'between', timestampMs: 6_400_000, untilMs: 13_600_000 } },
-  ],
-  ['/record/orders/3/512/epoch/0', { topic: 'orders', shown: { selected: '3:512', history: '0' } }],
-])('opens the released link trace%s', (path, route) => expect(routeFromHash(`#/local/trace${path}`)).toMatchObject(route))
-
-it('restores a released tab with its query, range and topic', () => {
-  const value = { query: { text: 'A-1', caseSensitive: false }, range: 'day', topic: 'orders', aroundMs: null, nowMs: 1 }
-  const state = [{ key: '["trace local","search.request",""]', owner: 'trace local', value }]
-  const { layout } = parseWindow(
-    JSON.stringify({ tabs: [{ id: 'a', entries: [{ id: 1, visit: 1, url: '#/local/trace' }], state }] }),
-  )
-  expect(layout.tabs[0]?.history.route).toMatchObject({
-    topics: { names: ['orders'] },
-    shown: { query: 'A-1', start: 'last-1d' },
-  })
-})
 
 it.each([
   [String.raw`shop\.eu\..*`, 'shop.eu.*'],

@@ -153,13 +153,13 @@ describe('routes', () => {
 
   it('include the state of the Messages view, in any order and ignoring unknown segments', () => {
     const messages = { kind: 'topic', connection: 'local', topic: 'orders', view: 'messages' } as const
-    const shown = { start: 'between', timestampMs: 5, untilMs: 9, partitions: [0, 3], filter: 'a/b é' }
+    const shown = { start: 'between', timestampMs: 5, untilMs: 9, partitions: [0, 3], draft: 'a/b é' }
     expect(routeFromHash(routeToHash({ ...messages, shown }))).toEqual({ ...messages, shown })
     const at = { kind: 'record', partition: 1, offset: 2 } as const
     expect(routeFromHash(routeToHash({ ...messages, at, shown }))).toEqual({ ...messages, at, shown })
-    expect(routeFromHash('#/local/topic/orders/messages/partitions/x/colour/red/filter/a')).toEqual({
+    expect(routeFromHash('#/local/topic/orders/messages/partitions/x/colour/red/draft/a')).toEqual({
       ...messages,
-      shown: { filter: 'a' },
+      shown: { draft: 'a' },
     })
   })
 

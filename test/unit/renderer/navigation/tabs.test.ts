@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import * as z from 'zod/mini'
-import { parseLegacyTabs } from '../../../../src-renderer/app/tabs/saved-window.ts'
+import { parseLegacyTabs } from '../../../../src-renderer/app/migration/old-tabs.ts'
 import { createThrottledSaver } from '../../../../src-renderer/app/tabs/throttled-saver.ts'
 import { pageTitle } from '../../../../src-renderer/navigation/route.ts'
 import { emptyLayout, tabsMax } from '../../../../src-renderer/navigation/tab-layout.ts'
