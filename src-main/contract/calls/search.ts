@@ -75,17 +75,6 @@ const singleFilter = z.discriminatedUnion('kind', [
   }),
   /** Exactly these bytes as the key, in base64. */
   z.object({ kind: z.literal('exactKey'), key: z.base64().max(1_500_000) }),
-  /** A header with this name and, if given, this text. */
-  z.object({ kind: z.literal('header'), name: text, value: z.string().max(10_000).nullable().default(null) }),
-  /** A field of a value decoded as JSON, such as `lines[0].price`. Two numbers, or two times, are compared by value. */
-  z.object({
-    kind: z.literal('path'),
-    path: text,
-    operator: z.enum(['=', '!=', '<', '<=', '>', '>=', 'contains', 'exists']),
-    operand: z.string().max(10_000).default(''),
-    /** For times without a time zone, on both sides. Default: UTC. */
-    timeZone,
-  }),
   /**
    * A JavaScript expression with `key, value, headers, offset, partition, timestamp`. It runs in isolation, with a time limit.
    * Integers above 2^53 are BigInts, which compare and calculate exactly with numbers and digits.

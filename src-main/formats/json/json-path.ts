@@ -1,4 +1,4 @@
-// Extracts the values at field paths from JSON text without parsing it, and compares such values with an operand.
+// Extracts the values at field paths from JSON text without parsing it.
 // Example: in {"id":1.50,"tags":["a","b"]}, the path `id` gives ['1.50'], and every element of `tags` gives ['"a"', '"b"'].
 // The `collect…` functions append to `valuesByPath`, which has one list per path. Most return the end of the value.
 import { everyElement, everyMember, type PathStep } from '../../contract/fields/field-path.ts'
@@ -128,36 +128,4 @@ function collectMembers(
     if (wildcard !== undefined) collectValues(text, valueFrom, wildcard, valuesByPath)
   }
   return to
-}
-
-export type PathOperator = '=' | '!=' | '<' | '<=' | '>' | '>=' | 'contains' | 'exists'
-
-/** Compares as numbers if both sides are numbers, otherwise as text. */
-export function matchesOperand(value: unknown, operator: PathOperator, operand: string): boolean {
-  if (operator === 'exists') return true
-  const text = typeof value === 'string' ? value : JSON.stringify(value)
-  if (operator === 'contains') return text.includes(operand)
-  const order = compareWithOperand(value, text, operand)
-  switch (operator) {
-    case '=':
-      return order === 0
-    case '!=':
-      return order !== 0
-    case '<':
-      return order < 0
-    case '<=':
-      return order <= 0
-    case '>':
-      return order > 0
-    case '>=':
-      return order >= 0
-  }
-}
-
-function compareWithOperand(value: unknown, text: string, operand: string): number {
-  const number = typeof value === 'number' ? value : Number.NaN
-  const operandNumber = operand.trim() === '' ? Number.NaN : Number(operand)
-  if (!Number.isNaN(number) && !Number.isNaN(operandNumber)) return number - operandNumber
-  if (text === operand) return 0
-  return text < operand ? -1 : 1
 }

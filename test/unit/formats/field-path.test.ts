@@ -31,14 +31,17 @@ const record: LogRecord = {
   control: null,
 }
 
+const toField = (path: string) => `value${path.startsWith('[') ? '' : '.'}${path}`
 const searchedBy = (path: string) =>
-  secrets.filter(operand => recordFilter({ kind: 'path', path, operator: '=', operand }, decoding).matches(0, record))
+  secrets.filter(value =>
+    recordFilter({ kind: 'field', field: toField(path), equals: { type: 'string', value } }, decoding).matches(0, record),
+  )
 const shownBy = (path: string) =>
   rowColumns({ fields: [path], batchFacts: false }, decoding)
     .fields(record)[0]
     ?.split(', ') ?? []
 function maskedBy(path: string): string[] {
-  const masked = maskedValue([`value${path.startsWith('[') ? '' : '.'}${path}`], json).toString()
+  const masked = maskedValue([toField(path)], json).toString()
   return secrets.filter(secret => !masked.includes(secret))
 }
 

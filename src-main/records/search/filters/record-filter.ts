@@ -6,7 +6,6 @@ import { hexOf } from '../../../base/hex.ts'
 import type { ParsedOf } from '../../../contract/contract.ts'
 import { parseQuery } from '../../../shared/query/parse-query.ts'
 import { listTerms } from '../../../shared/query/query-node.ts'
-import { parsePath } from '../../../contract/fields/field-path.ts'
 import { parseField, type RecordField } from '../../../contract/fields/record-field.ts'
 import { isTimeZone } from '../../../contract/time-zones.ts'
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
@@ -16,14 +15,13 @@ import type { LogRecord } from '../../../formats/log-record.ts'
 import { QueryWatch } from '../../query-explanation/query-watch.ts'
 import { keyAndValue } from '../../reading/missing-schemas.ts'
 import { allOf, type RecordFilter } from './combine-filters.ts'
-import { createPathComparison } from './exact-compare.ts'
 import { FieldWatch } from '../field-watch.ts'
 import { compileExpression } from './javascript-filter.ts'
 import { compileKeyMatcher } from './key-matcher.ts'
 import { compileQueryFilter, type SearchWatches } from './query-filter.ts'
 import { createJsonReader, fromFieldValue, toCanonicalValue, isNotJson, listFieldParts } from '../record-field.ts'
 import { RecordFields } from '../record-fields.ts'
-import { headerFilter, listWordFilters, regexFilter, textScreen } from './text-filter.ts'
+import { listWordFilters, regexFilter, textScreen } from './text-filter.ts'
 
 export type Filter = ParsedOf<'records.scan'>['filter']
 
@@ -58,8 +56,7 @@ export function recordFilter(filter: Filter, decoding: Decoding): RecordFilter {
  */
 export function compileFilter(filter: Filter, fields: RecordFields, watches: SearchWatches): RecordFilter {
   const { decoding } = fields
-  // A `path` filter needs its time zone only if its operand is a time, so an unknown zone is not rejected here.
-  if (filter.kind !== 'path') checkTimeZone(filter)
+  checkTimeZone(filter)
   switch (filter.kind) {
     case 'query':
       return compileQueryFilter(filter, fields, watches)
@@ -69,14 +66,10 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Sea
       return allOf(listWordFilters(filter, fields))
     case 'regex':
       return regexFilter(filter.pattern, filter, fields)
-    case 'header':
-      return headerFilter(filter.name, filter.value, decoding)
     case 'key':
       return keyFilter(filter.text, decoding)
     case 'exactKey':
       return exactKeyFilter(Buffer.from(filter.key, 'base64'))
-    case 'path':
-      return pathComparisonFilter(filter, fields)
     case 'field':
       return fieldEqualsFilter(filter, fields)
     case 'javascript': {
@@ -90,13 +83,6 @@ export function compileFilter(filter: Filter, fields: RecordFields, watches: Sea
 function checkTimeZone(filter: Filter): void {
   const timeZone = 'timeZone' in filter ? filter.timeZone : undefined
   if (timeZone !== undefined && !isTimeZone(timeZone)) throw badInput(`unknown time zone ${timeZone}`)
-}
-
-/** Compares the JSON field at a path in the value with an operand, as in `total > 100`. */
-function pathComparisonFilter(filter: Extract<Filter, { kind: 'path' }>, fields: RecordFields): RecordFilter {
-  const passesComparison = createPathComparison(filter)
-  const field: RecordField = { root: 'value', steps: parsePath(filter.path) }
-  return strictFieldFilter(field, fields, values => values.some(it => passesComparison(String(it))))
 }
 
 /** Matches a field that has exactly this value. If `equals` is null, it matches the records that lack the field. */

@@ -118,7 +118,7 @@ export function createShownTextMatcher(scope: SearchScope, decoding: Decoding, t
 }
 
 /** Whether any displayed form of a key, value or header matches. */
-export function matchesAnyShownForm(
+function matchesAnyShownForm(
   part: Part,
   bytes: Uint8Array | null,
   record: LogRecord,

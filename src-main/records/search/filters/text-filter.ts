@@ -23,14 +23,7 @@ import { compileKeyMatcher } from './key-matcher.ts'
 import type { RecordFields } from '../record-fields.ts'
 import { anyScreen, everyScreen, type Screen } from '../screens/raw-screen.ts'
 import { requiredText } from '../screens/required-text.ts'
-import {
-  createAbsenceTest,
-  createHexDumpScreen,
-  createShownTextMatcher,
-  createValueScreen,
-  matchesAnyShownForm,
-  type TextTest,
-} from './shown-text.ts'
+import { createAbsenceTest, createHexDumpScreen, createShownTextMatcher, createValueScreen, type TextTest } from './shown-text.ts'
 import { foldPattern } from '../../../shared/text/fold-case.ts'
 import { hasHexPrefix, type HexBytes } from '../../../shared/text/hex-bytes.ts'
 
@@ -197,20 +190,5 @@ export function compileRegex(pattern: string, caseSensitive: boolean): RegExp {
     return caseSensitive ? typed : new RegExp(foldPattern(pattern), typed.flags)
   } catch (error) {
     throw badInput(`pattern: ${(error as Error).message}`)
-  }
-}
-
-/** Matches a header with this name that contains the text, if one is given. */
-export function headerFilter(headerName: string, text: string | null, decoding: Decoding): RecordFilter {
-  const textTest = { test: (headerText: string) => text !== null && headerText.includes(text), dependsOnLayout: true }
-  return {
-    // A header's name is always in the raw bytes, so no decoding can reveal it. The filter decodes neither the key nor the value.
-    screen: { kind: 'needle', bytes: Buffer.from(headerName), caseSensitive: true, decodedParts: [] },
-    parts: [],
-    matches: (_partition, record) =>
-      record.headers.some(
-        ({ name, value }) =>
-          name === headerName && (text === null || matchesAnyShownForm('header', value, record, decoding, textTest)),
-      ),
   }
 }

@@ -28,7 +28,7 @@ interface KeysBodyProps {
 }
 
 export function KeysBody({ request, reading, keys, isPast, onSelect }: KeysBodyProps) {
-  const { connection, topic, filter = null } = request
+  const { connection, topic, filter } = request
   const { progress, readAgain } = reading
   const { list, columns, find: keySearchText, isCompared } = keys
   const readOnlyReason = useReadOnlyReason(connection)

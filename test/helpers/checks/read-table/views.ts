@@ -41,7 +41,7 @@ export interface View {
   readonly isAllOrNothing?: boolean
 }
 
-const filter = { kind: 'path', path: 'n', operator: '=', operand: String(needle) } as const
+const filter = { kind: 'query', text: `n=${needle}` } as const
 
 const formatRow = ({ key, transaction }: Pick<RecordRow, 'key' | 'transaction'>): string => formatRecord(key?.text, transaction)
 const formatRecord = (key: string | undefined, transaction?: string | null): string =>

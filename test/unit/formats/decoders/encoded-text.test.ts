@@ -34,7 +34,7 @@ describe('text in encodings other than UTF-8', () => {
   it('is shown as JSON, with its language, and can be searched by a path', () => {
     expect(reading('gb18030').whole('value', order)).toMatchObject({ language: 'json', text: '{\n  "名": "订单",\n  "id": 5\n}' })
     expect(reading('windows-1251').whole('value', ofHex('cff0')).language).toBe('plaintext')
-    const filter = recordFilter({ kind: 'path', path: 'city', operator: '=', operand: 'Köln' }, reading('windows-1252'))
+    const filter = recordFilter({ kind: 'query', text: 'city=Köln' }, reading('windows-1252'))
     const record = { offset: 0, timestampMs: 0, key: null, value: cologne, headers: [] }
     expect(filter.matches(0, record as never)).toBe(true)
   })

@@ -95,7 +95,7 @@ describe('the end of the readable records, with a high watermark of 9', () => {
 describe('a value whose schema is not available', () => {
   const down = { problem: 'the registry is down', isRegistered: false }
   const framed = '0000000007ff01fe80'
-  const path: Filter = { kind: 'path', path: 'n', operator: '=', operand: '1' }
+  const path: Filter = { kind: 'field', field: 'value.n', equals: { type: 'number', value: '1' } }
   const text: Filter = { kind: 'text', text: 'Lyon', in: 'any', caseSensitive: true }
   const isDown = ['the schema of 1 record could not be fetched: the registry is down']
 
@@ -105,7 +105,7 @@ describe('a value whose schema is not available', () => {
     ['a match that the caller decodes', null, down, framed, isDown],
     ['a combined filter', { kind: 'all', filters: [text] }, down, framed, isDown],
     ['a search in keys', { ...text, in: 'key' }, down, framed, []],
-    ['a header filter', { kind: 'header', name: 'a', value: null }, down, framed, []],
+    ['a search in headers', { ...text, in: 'headers' }, down, framed, []],
     ['a chosen decoder', text, down, framed, [], 'hex'],
     ['an unknown id', text, 'missing', framed, ['the schema of 1 record could not be fetched: the registry has no schema 7']],
     [

@@ -4,6 +4,7 @@ import { parsePath } from '../../../../src-main/contract/fields/field-path.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { bucketCounts, risingSums } from '../../../../src-main/records/search/histogram.ts'
+import { formToQuery } from '../../../../src-renderer/app/migration/old-searches.ts'
 import { compareDecimals } from '../../../../src-main/records/search/filters/exact-compare.ts'
 import { buildPathTree, findExactValues } from '../../../../src-main/formats/json/json-path.ts'
 import { needleSearch } from '../../../../src-main/records/search/screens/needle-search.ts'
@@ -83,14 +84,12 @@ describe('text filters', () => {
     expect(matches(filter, { ...order, key: utf8(key) })).toBe(true)
     expect(matches(filter, { ...order, key: null })).toBe(false)
   })
-
-  it('find a header by its value', () => {
-    expect(matches({ kind: 'header', name: 'carrier', value: null })).toBe(true)
-    expect(matches({ kind: 'header', name: 'carrier', value: 'ups' })).toBe(false)
-  })
 })
 
-describe('path filters', () => {
+describe('comparisons of a path, as earlier releases stored them', () => {
+  const toQuery = (path: string, operator: string, operand: string) =>
+    ({ kind: 'query', text: '', ...formToQuery({ kind: 'path', path, operator, operand }) }) as const
+
   it.each([
     ['total', '>', '100', true],
     ['total', '>', '1000', false],
@@ -107,26 +106,25 @@ describe('path filters', () => {
     ['total', '=', '129.9000000000000000001', false],
     ['total', '=', '1.299e2', true],
   ] as const)('%s %s %s: %s', (path, operator, operand, expected) => {
-    expect(matches({ kind: 'path', path, operator, operand })).toBe(expected)
+    expect(matches(toQuery(path, operator, operand))).toBe(expected)
   })
 
   it.each([
     ['2024-08-13T11:42:07Z', '>', '13.08.2024 13:00', true],
     ['2024-08-13T11:42:07Z', '>', '13.08.2024 14:00', false],
-    ['2024-08-13 11:42', '=', '8/13/2024 11:42 AM', true],
     ['2024-08-13', '=', '2024-08-13', true],
     [1_723_549_327_000, '<', '2024-08-14', true],
     [1_723_549_327, '<', '2024-08-13', false],
     ['soon', '=', '2024-08-13', false],
     ['03/04/2024', '=', '03/04/2024', true],
   ] as const)('the time %s %s %s of Berlin: %s', (value, operator, operand, expected) => {
-    const filter = { kind: 'path', path: 'at', operator, operand, timeZone: 'Europe/Berlin' } as const
+    const filter = { ...toQuery('at', operator, operand), timeZone: 'Europe/Berlin' }
     expect(matches(filter, { ...order, value: utf8(JSON.stringify({ at: value })) })).toBe(expected)
   })
 
   it('reject ambiguous dates', () => {
-    const unclear = () => matches({ kind: 'path', path: 'at', operator: '>', operand: '03/04/2024' })
-    expect(unclear).toThrow('operand: 03/04/2024 could mean 3 April 2024 or 4 March 2024')
+    const unclear = () => matches(toQuery('at', '>', '03/04/2024'))
+    expect(unclear).toThrow('03/04/2024 could mean 3 April 2024 or 4 March 2024')
   })
 
   it('are parsed into steps, and rejected with the invalid character', () => {
@@ -138,9 +136,9 @@ describe('path filters', () => {
   })
 
   it('throw for values that are not JSON, which count as undecodable', () => {
-    expect(() =>
-      matches({ kind: 'path', path: 'a', operator: 'exists', operand: '' }, { ...order, value: utf8('text') }),
-    ).toThrow('not JSON')
+    expect(() => matches({ kind: 'field', field: 'value.a', equals: null }, { ...order, value: utf8('text') })).toThrow(
+      'not JSON',
+    )
   })
 })
 

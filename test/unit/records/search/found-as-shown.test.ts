@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import { formatOperand } from '../../../../src-main/shared/query/query-text.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import type { RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { contract } from '../../../../src-main/contract/contract.ts'
@@ -188,8 +189,7 @@ async function expectFieldFound(
   await expectTrue(`${part}${path.replace(/^\["([a-z]+)"\]/i, '.$1')} === ${token}`, decoding)
   if (part !== 'value') return
   const operand = token.startsWith('"') ? String(JSON.parse(token)) : token
-  for (const operator of ['=', 'contains'] as const)
-    await expectMatch({ kind: 'path', path, operator, operand }, undefined, decoding)
+  await expectMatch({ kind: 'query', text: `value${path}=${formatOperand(operand)}` }, undefined, decoding)
 }
 
 /** A piece of the text that a row or the inspector shows. */
@@ -273,14 +273,14 @@ describe('a search finds any text that a row or the inspector shows', () => {
   })
 
   it.each([
-    ['\n {"total":5}', '=', '5', 'value.total === 5'],
-    ['{"total":1.50}', 'contains', '1.50', 'value.total === 1.5'],
-    ['{"total":[1.50, 2]}', '=', '[1.50,2]', 'value.total[1] === 2'],
-    ['{"total":"100.5"}', '>', '99', 'value.total > 99'],
-    ['{"total":"a\\nb"}', 'contains', 'a b', String.raw`value.total === 'a\nb'`],
-  ] as const)('the field of %j: %s %s', async (value, operator, operand, expression) => {
+    ['\n {"total":5}', 'total=5', 'value.total === 5'],
+    ['{"total":1.50}', 'total:*1.50*', 'value.total === 1.5'],
+    ['{"total":[1.50, 2]}', 'total="[1.50,2]"', 'value.total[1] === 2'],
+    ['{"total":"100.5"}', 'total>99', 'value.total > 99'],
+    ['{"total":"a\\nb"}', 'total:a*b', String.raw`value.total === 'a\nb'`],
+  ] as const)('the field of %j: %s', async (value, text, expression) => {
     serve({ value: utf8(value) })
-    await expectMatch({ kind: 'path', path: 'total', operator, operand }, undefined, automatic)
+    await expectMatch({ kind: 'query', text }, undefined, automatic)
     await expectTrue(expression, automatic)
   })
 

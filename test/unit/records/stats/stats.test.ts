@@ -339,7 +339,7 @@ describe('a scan for statistics', () => {
   }
 
   it('covers the range and the filter', async () => {
-    const filter = { kind: 'path', path: 'n', operator: '!=', operand: '3' } as const
+    const filter = { kind: 'query', text: 'n!=3' } as const
     const stats = await run({ start: { kind: 'offset', offset: 1 }, untilOffset: 5, filter })
     expect(stats).toMatchObject({ state: 'done', progress: 1, recordsRead: 4, recordsMatched: 3, numbers: { sum: '11' } })
   })
