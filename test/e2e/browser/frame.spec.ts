@@ -54,16 +54,16 @@ test('reveals the current page in the sidebar, and focuses its main control afte
   for (const name of [/^zz-revealed-4/, /^Overview$/, /^Cluster$/])
     await expect(page.getByRole('treeitem', { name })).toBeInViewport({ ratio: 0.9 })
   for (const [text, best, control] of [
-    ['Trace', 'Search all topics', page.getByRole('tabpanel').getByRole('combobox', { name: 'Query' })],
+    ['Search all', 'Search all topics', page.getByRole('tabpanel').getByRole('combobox', { name: 'Query' })],
     ['Snapshots', 'Snapshots', page.getByRole('button', { name: /^Save/ })],
     ['Add a custom decoder', 'Add a custom decoder', page.getByRole('textbox', { name: 'Decoder file' })],
-    ['Choose the folder with schemas', 'Choose the schema folder', page.getByRole('textbox', { name: /folder/i })],
+    ['schema folder', 'Choose the schema folder', page.getByRole('textbox', { name: /folder/i })],
     ['Server properties', 'Server properties', page.getByRole('region', { name: 'Server properties' }).locator(':focus')],
   ] as const) {
     await doByName(page, text, best)
     await expect(control).toBeFocused()
   }
-  await doByName(page, 'Wire', 'Requests')
+  await doByName(page, 'Requests', 'Requests')
   await expect(page.getByRole('treeitem', { selected: true })).toHaveText('Clients')
   await expect(page.getByRole('tablist', { name: 'Clients' }).getByRole('tab')).toHaveText(['Map', 'Findings', 'Requests'])
   await expect(page.getByRole('searchbox', { name: 'Filter requests' })).toBeFocused()
@@ -148,7 +148,7 @@ test('begins the actions of other pages from the palette', async ({ page }) => {
       ['add token', 'Add delegation token', /token/],
       ['kill broker 2', 'Kill broker 2', /^Kill broker 2/],
       ['stop broker', 'Stop broker 1', /^Stop broker 1/],
-      ['empty disk 3', 'Wipe the disk of broker 3', /broker 3/],
+      ['wipe disk 3', 'Wipe the disk of broker 3', /broker 3/],
       ['stop cluster', 'Stop the cluster', /cluster/],
       ['reset cluster', 'Reset the local cluster', /^Reset/],
       ['delete sample shop', 'Stop and delete the sample shop', /sample shop/],
