@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { assert, expect, it } from 'vitest'
+import { openSettings } from '../../../../src-main/settings/settings.ts'
 import { locateWorkspace, WindowFile } from '../../../../src-main/settings/workspace-files.ts'
 import { parseClusterLink } from '../../../../src-main/shared/cluster-link.ts'
+import { parseLegacyTabs } from '../../../../src-renderer/app/migration/old-tabs.ts'
 import { parseWindow, serializeWindow } from '../../../../src-renderer/app/tabs/saved-window.ts'
 import { routeFromLink } from '../../../../src-renderer/navigation/link-route.ts'
 import { copyReleasedAppFiles } from '../../../helpers/releases/released-app-files.ts'
@@ -19,6 +21,17 @@ it.each([
   const { layout, states, isDamaged, ...origin } = parseWindow(file.text)
   expect(isDamaged).toBe(false)
   expect(JSON.parse(serializeWindow({ layout, states }, origin).text)).toMatchObject(JSON.parse(file.text) as object)
+})
+
+it('restores the tabs that 0.3.0 saved in tabs.json', () => {
+  const settings = openSettings(join(copyReleasedAppFiles('0.3.0'), 'settings.json'), problem => expect.fail(problem))
+  const { tabs, activeId } = parseLegacyTabs(settings.preferences().window['tabs'] ?? '')
+  expect(tabs.map(({ history }) => history.route)).toMatchObject([
+    { page: 'overview' },
+    { page: 'topic', topic: 'customers' },
+    { page: 'groups' },
+  ])
+  expect(activeId).toBe(tabs[2]?.id)
 })
 
 it('opens the same cluster and page for the links that 0.6.0 copied', () => {
