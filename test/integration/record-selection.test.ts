@@ -171,7 +171,7 @@ function contractInput(topic: string, { partition, first, from, until, key, text
     partitions: partition === undefined ? null : [partition],
     start: first === undefined ? byTime : ({ kind: 'offset', offset: first } as const),
     untilMs: until === undefined ? null : timeMs(until),
-    filter: key === undefined ? byText : ({ kind: 'text', text: String(key), in: 'key', isWhole: true } as const),
+    filter: key === undefined ? byText : ({ kind: 'key', text: String(key) } as const),
   }
 }
 

@@ -59,8 +59,6 @@ const singleFilter = z.discriminatedUnion('kind', [
     /** Where to look. */
     in: z.enum(['key', 'value', 'headers', 'any']).default('any'),
     caseSensitive: z.boolean().default(false),
-    /** True if the text must match completely, not only a part. */
-    isWhole: z.boolean().optional(),
     /** Searches for each word separately, anywhere in the record, as the UI's search field does. See `shared/text/text-search.ts`. */
     byWords: z.boolean().optional(),
     /** For words that are dates or times. Default: UTC. */

@@ -18,9 +18,7 @@ export interface TextSearch {
   readonly text: string
   readonly in?: SearchScope | undefined
   readonly caseSensitive?: boolean | undefined
-  /** The text must equal a whole key, value or header. */
-  readonly isWhole?: boolean | undefined
-  /** Each word of the text is a term of its own. Ignored with `isWhole`. */
+  /** Each word of the text is a term of its own. */
   readonly byWords?: boolean | undefined
   /** The words and phrases of the text, if a query has already split it. */
   readonly words?: readonly string[] | undefined
@@ -47,20 +45,18 @@ export interface SearchTerm {
 }
 
 export function parseSearchTerms(search: TextSearch): SearchTerm[] {
-  const { in: scope = 'any', caseSensitive = false, isWhole = false, timeZone = 'UTC' } = search
-  const isSplit = search.byWords === true && !isWhole
+  const { in: scope = 'any', caseSensitive = false, timeZone = 'UTC' } = search
+  const isSplit = search.byWords === true
   const words = isSplit ? (search.words ?? splitWords(search.text)) : [search.text]
   const searchesMetadata = isSplit && scope === 'any'
   return words.map((text, index) => {
     const normalize = createNormalizer(text, caseSensitive)
     const normalizedTerm = normalize(text)
-    const hexId = isWhole ? undefined : parseHexId(text)
-    const isIn = (given: string) =>
-      normalize(given).includes(normalizedTerm) || (hexId !== undefined && includesHexForm(given, hexId))
+    const hexId = parseHexId(text)
     return {
       text,
       hexId,
-      matchesText: isWhole ? given => normalize(given) === normalizedTerm : isIn,
+      matchesText: given => normalize(given).includes(normalizedTerm) || (hexId !== undefined && includesHexForm(given, hexId)),
       matchesPosition: searchesMetadata ? createOffsetOrTimeTest(text, timeZone) : undefined,
       matchesTraits: searchesMetadata ? findLabelTest(text, words[index - 1], words[index + 1]) : undefined,
     }

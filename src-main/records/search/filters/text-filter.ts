@@ -67,8 +67,7 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   const matchesPayload = createShownTextMatcher(search.in, decoding, {
     test: term.matchesText,
     hexId: term.hexId,
-    // `isWhole` means that the term must equal the whole text, including any white space.
-    dependsOnLayout: search.isWhole === true || jsonLayout.test(term.text),
+    dependsOnLayout: jsonLayout.test(term.text),
     // A shortcut: a key or value need not be decoded if neither its bytes nor any of its fields contain the needle.
     provesAbsence: createAbsenceTest(needleScreen, fields),
     rulesOutValue: createValueScreen(needleScreen, fields),

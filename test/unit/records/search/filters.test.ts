@@ -45,8 +45,6 @@ describe('text filters', () => {
     ['dhl', { in: 'value' }, false],
     ['CARRIER', { in: 'headers' }, true],
     ['9007199254740993', {}, true],
-    ['C-1004', { in: 'key', isWhole: true }, true],
-    ['C-100', { in: 'key', isWhole: true }, false],
   ])('%s %j: %s', (value, more, expected) => {
     expect(matches(text(value, more))).toBe(expected)
   })
