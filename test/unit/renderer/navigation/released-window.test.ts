@@ -27,9 +27,9 @@ it('restores the tabs that 0.3.0 saved in tabs.json', () => {
   const settings = openSettings(join(copyReleasedAppFiles('0.3.0'), 'settings.json'), problem => expect.fail(problem))
   const { tabs, activeId } = parseLegacyTabs(settings.preferences().window['tabs'] ?? '')
   expect(tabs.map(({ history }) => history.route)).toMatchObject([
-    { page: 'overview' },
-    { page: 'topic', topic: 'customers' },
-    { page: 'groups' },
+    { kind: 'overview' },
+    { kind: 'topic', topic: 'customers' },
+    { kind: 'groups' },
   ])
   expect(activeId).toBe(tabs[2]?.id)
 })
