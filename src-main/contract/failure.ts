@@ -37,6 +37,8 @@ export type FailureReason =
   | 'RECORDS_REJECTED'
   /** A copy cannot fetch or register the schemas of its records. */
   | 'SCHEMAS_UNAVAILABLE'
+  /** The process, such as a proxy, does not serve this operation. */
+  | 'UNSUPPORTED_CALL'
 
 export interface Failure {
   readonly code: FailureCode

@@ -13,23 +13,23 @@ export const runningFile = z.object({
   proof: z.string(),
   /** The ports that Kafka clients connect to. */
   brokerPorts: z.array(z.number()),
-  /** Whether it is a local cluster that keeps its data. Missing in older releases. */
+  /** Whether it is a local cluster that keeps its data. */
   isPersistent: z.boolean().optional(),
-  /** True while the brokers are stopped, so that another program may have their ports. Missing in older releases. */
+  /** True while the brokers are stopped, so that another program may have their ports. */
   isStopped: z.boolean().optional(),
-  /** The HTTP endpoint through which tests in other languages inject faults. Missing in older releases. */
-  faultsUrl: z.string().optional(),
-  /** The local schema registry, if one is running. Missing in older releases. */
+  /** The HTTP endpoint through which tests in other languages inject faults. */
+  faultsUrl: z.string(),
+  /** The local schema registry, if one is running. */
   registryUrl: z.string().optional(),
-  /** The HTTP API and its token. Missing in older releases. */
+  /** The HTTP API and its token. */
   apiUrl: z.string().optional(),
   apiToken: z.string().optional(),
   /** The last restore or reset since the start. It ends the commands that were writing to the cluster. */
   replaced: z.object({ atMs: z.number(), summary: z.string() }).optional(),
-  /** The app's version and the local cluster's id. Missing for a proxy, and in older releases. */
+  /** The app's version and the local cluster's id. Missing for a proxy. */
   version: z.string().optional(),
   clusterId: z.string().optional(),
-  /** The version of the control socket's protocol. Missing in older releases, which speak version 1. */
-  protocolVersion: z.number().optional(),
+  /** A server of a lower version would also run the commands that are meant for a copy of its directory. */
+  protocolVersion: z.number().min(3),
 })
 export type RunningFile = z.output<typeof runningFile>

@@ -22,7 +22,7 @@ export interface ServerProcess {
 export interface ProjectStatus {
   readonly fields: ReadyFields
   readonly pid: number
-  /** As found by the last start or reset. Missing before 0.7.0. */
+  /** As found by the last start or reset. */
   readonly differsFromFile?: boolean
 }
 

@@ -1,15 +1,15 @@
 import { getEventListeners } from 'node:events'
 import { cpSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
-import { join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { startControlServer } from '../../src-main/api/control/control-socket.ts'
 import type { HttpApiSettings } from '../../src-main/api/control/http-api.ts'
 import { createDispatcher } from '../../src-main/base/calls/dispatcher.ts'
 import type { Handlers } from '../../src-main/base/calls/handlers.ts'
-import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { bindServer } from '../../broker-core/kafka/env/node/network/listen.ts'
+import { readDirectoryIdentity } from '../../src-main/api/control/directory-identity.ts'
 import { readRunningFile, sendControlMessage } from '../../src-main/cli/connection/control-client.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
@@ -43,17 +43,19 @@ describe('the control socket', () => {
       socket.write(`${line}\n`)
       return text(socket).catch(() => '')
     }
+    const directory = readDirectoryIdentity(dirname(path))
     const request = { name: 'faults.list', transport: 'cli', input: { connection: 'local' } }
-    const rejected = [{ request }, { token: 'wrong', request }, { token: 'wrong', question: { name: 'ping' } }, null]
+    const strangers = [{ request }, { token: 'wrong', request }, { token: 'wrong', question: { name: 'ping' } }]
+    const rejected = [...strangers.map(it => ({ ...it, directory })), { token, request }, null]
 
     for (const message of rejected) expect(await send(JSON.stringify(message))).toBe('')
     // Only a line that starts with the token may be long enough for records.
     const padding = 'x'.repeat(300_000)
-    expect(await send(JSON.stringify({ padding, token, request }))).toBe('')
-    expect(await send(JSON.stringify({ token, request, padding: 'x'.repeat(32_000_000) }))).toBe('')
+    expect(await send(JSON.stringify({ padding, token, directory, request }))).toBe('')
+    expect(await send(JSON.stringify({ token, directory, request, padding: 'x'.repeat(32_000_000) }))).toBe('')
     expect(listFaults).not.toHaveBeenCalled()
-    expect(await send(JSON.stringify({ token, request, padding }))).toContain('"answer":[]')
-    expect(await send(JSON.stringify({ token, request }))).toContain('"answer":[]')
+    expect(await send(JSON.stringify({ token, directory, request, padding }))).toContain('"answer":[]')
+    expect(await send(JSON.stringify({ token, directory, request }))).toContain('"answer":[]')
     if (process.platform !== 'win32') expect(statSync(path).mode & 0o077).toBe(0)
   })
 
@@ -75,19 +77,10 @@ describe('the control socket', () => {
     await expect(ping()).rejects.toThrow('stopped')
   })
 
-  it.each([
-    ['this release', {}],
-    ['an older release', { protocolVersion: 2 }],
-  ])('of %s is reached by any path to its directory, and not through a copy', async (_, change) => {
+  it('is reached by any path to its directory, and not through a copy', async () => {
     const { folder, path, listFaults } = await startServer()
-    const lock = lockFile(join(folder, '.lock'))
     const elsewhere = newDataFolder()
-    onTestFinished(() => {
-      lock?.release()
-      removeDataFolder(elsewhere)
-    })
-    const file = { ...runningFile.parse(JSON.parse(readFileSync(path, 'utf8'))), ...change }
-    writeFileSync(path, JSON.stringify(file))
+    onTestFinished(() => removeDataFolder(elsewhere))
     const copy = join(elsewhere, 'copy')
     const link = join(elsewhere, 'link')
     cpSync(path, runningFileOf(copy))
@@ -96,7 +89,10 @@ describe('the control socket', () => {
     const { status, stderr } = await runCli(['faults', 'list', '--data', copy])
     expect(status).not.toBe(0)
     expect(stderr).toContain(`no cluster is running in ${copy}`)
-    expect(stderr.includes(folder)).toBe(file.protocolVersion !== 2)
+    expect(stderr).toContain(folder)
+    // A server of that version does not check the directory.
+    writeFileSync(runningFileOf(copy), JSON.stringify({ ...readRunningFile(copy), protocolVersion: 2 }))
+    expect(() => readRunningFile(copy)).toThrow('no cluster is running')
     expect(listFaults).not.toHaveBeenCalled()
     for (const data of [link, relative('.', folder)])
       expect(await runCli(['faults', 'list', '--data', data])).toMatchObject({ status: 0, stdout: 'No faults.\n' })
@@ -110,7 +106,10 @@ describe('the control socket', () => {
       removeDataFolder(folder)
     })
     const port = await bindServer(other, '127.0.0.1', 0)
-    writeFileSync(runningFileOf(folder), JSON.stringify({ port, token: 'a', proof: 'b', brokerPorts: [] }))
+    writeFileSync(
+      runningFileOf(folder),
+      JSON.stringify({ port, token: 'a', proof: 'b', brokerPorts: [], faultsUrl: '', protocolVersion: 3 }),
+    )
 
     expect(await runCli(['doctor', '--data', folder])).toMatchObject({
       status: 2,

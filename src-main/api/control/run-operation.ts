@@ -22,14 +22,14 @@ const hash = (text: string): Buffer => createHash('sha256').update(text).digest(
 export const matchesSecret = (given: string, secret: string): boolean => timingSafeEqual(hash(given), hash(secret))
 
 /**
- * Returns the result of a call, or the last item of a stream. Each item is written to `output` as a line of JSON, unless `formatItem`
- * returns undefined. A slow reader pauses the stream, and closing `output` cancels the operation.
+ * Returns the result of a call, or the last item of a stream. Each item is written to `output` as a line of JSON.
+ * A slow reader pauses the stream, and closing `output` cancels the operation.
  */
 export async function runOperation(
   dispatcher: Dispatcher,
   { name, input }: { readonly name: string; readonly input?: unknown },
   output: Writable,
-  formatItem: (item: unknown) => object | undefined,
+  formatItem: (item: unknown) => object,
 ): Promise<unknown> {
   const closed = new AbortController()
   output.once('close', () => closed.abort())
@@ -39,9 +39,7 @@ export async function runOperation(
   let lastItem: unknown
   for await (const item of dispatcher.stream(name, input, context)) {
     lastItem = item
-    const line = formatItem(item)
-    if (line === undefined) continue
-    const canWriteMore = output.write(`${JSON.stringify(line)}\n`)
+    const canWriteMore = output.write(`${JSON.stringify(formatItem(item))}\n`)
     if (!canWriteMore) await once(output, 'drain', { signal: closed.signal })
   }
   if (closed.signal.aborted) throw cancelled(closed.signal)

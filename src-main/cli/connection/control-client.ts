@@ -3,16 +3,16 @@
 // that authenticates responses. A request is one line of JSON. The server sends a line for each item of a stream, and one with the result.
 import { readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
-import { basename, join } from 'node:path'
+import { basename } from 'node:path'
 import { onCancel } from '../../../broker-core/client/cancel.ts'
-import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { readDirectoryIdentity } from '../../api/control/directory-identity.ts'
+import { hasReason } from '../../base/failures.ts'
 import { loopback } from '../../base/process/listen-on-loopback.ts'
 import { projectDataName } from '../../settings/project/find-project.ts'
 import { type RunningFile, runningFile, runningFileOf } from '../../settings/running-file.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { type ControlResponse, directoryCheckVersion } from '../../api/control/control-protocol.ts'
+import type { ControlResponse } from '../../api/control/control-protocol.ts'
 
 export interface ControlCallOptions<Item = never> {
   /** Cancels the operation. With a signal, there is no timeout. */
@@ -52,7 +52,7 @@ interface Endpoint {
   readonly advice: string
 }
 
-/** Resolves with true if the server responds. The message has the format of protocol version 1, which every server understands. */
+/** Resolves with true if the server responds. */
 export const pingControlSocket = (folder: string, file: RunningFile, timeoutMs?: number): Promise<unknown> =>
   sendControlMessage({ folder, file, advice: startClusterAdvice }, { question: { name: 'ping' } }, { timeoutMs })
 
@@ -66,7 +66,7 @@ export async function sendControlMessage(
   const { timeoutMs = 30_000, signal = AbortSignal.timeout(timeoutMs), onItem } = options
   // The server compares this with its own data directory, and rejects requests that come from a copy of that directory.
   const directoryIdentity = readDirectoryIdentity(folder)
-  if (directoryIdentity === undefined || isCopiedDirectory(folder, file)) throw notRunningFailure(folder, advice)
+  if (directoryIdentity === undefined) throw notRunningFailure(folder, advice)
   const socket = connect({ host: loopback, port: file.port })
   closeOnAbort(socket, signal)
   closeIfNobodyListens(socket, file.port)
@@ -110,8 +110,8 @@ function throwIfRejected(response: ControlResponse, { folder, file, advice }: En
   // A server names its own directory only if the request came from another one, to which its `running.json` was copied.
   if (response.servedDirectory !== undefined)
     throw notRunningFailure(`${folder} (its running.json is from the one in ${response.servedDirectory})`, advice)
-  if (response.error === undefined) return
-  const failure = response.failure ?? { code: 'REFUSED', message: response.error }
+  const { failure } = response
+  if (failure === undefined) return
   throw new FailureError({ ...failure, message: explainUpdate(failure.message, folder, file.version) })
 }
 
@@ -126,16 +126,9 @@ export function explainUpdate(message: string, folder: string, version = 'of ano
   return /^there is no (?:call|stream) "/.test(message) ? `${message}, because ${subject}: ${restartAdvice}` : message
 }
 
-/**
- * A copy of a data directory has the `running.json` of the original, so its commands would reach the original's server. Newer servers
- * detect that themselves, so this returns false for them. With an older server, it tries to lock the directory. A running server holds the
- * lock of its own directory, so if locking succeeds, this must be a copy.
- */
-function isCopiedDirectory(folder: string, { protocolVersion = 1 }: RunningFile): boolean {
-  if (protocolVersion >= directoryCheckVersion) return false
-  const lock = undefinedOnError(() => lockFile(join(folder, '.lock')))
-  lock?.release()
-  return lock !== undefined
+/** For `catch`. A proxy serves only a few calls. */
+export function ignoreUnsupportedCall(error: unknown): undefined {
+  if (!hasReason(error, 'UNSUPPORTED_CALL')) throw error
 }
 
 /** Ends without an error if the connection fails. */

@@ -1,10 +1,9 @@
 // Lets a CLI command call the app or `brokerbench serve` while it is running in another process. That process listens on a *control
 // socket*, and writes the socket's port into the file `running.json` in its data directory.
-import { CommandFailure } from '../shell/failure.ts'
 import { type ControlCallOptions, readRunningFile, sendControlMessage, startClusterAdvice } from './control-client.ts'
 import type { AppConnection } from './resolve-cluster.ts'
 import type { CallName, InputOf, ItemOf, OutputOf, StreamName } from '../../contract/contract.ts'
-import { type ControlRequest, fromLegacyAnswer, toLegacyQuestion } from '../../api/control/control-protocol.ts'
+import type { ControlRequest } from '../../api/control/control-protocol.ts'
 
 /** Runs operations of the contract in another process, through its control socket. */
 export interface RunningCluster {
@@ -30,13 +29,7 @@ export function clusterRunningIn(folder: string, advice: string, transport: Cont
   const endpoint = { folder, file, advice }
   // This implements both `call` and `run`. The result is cast to `never`, so that it fits the result type of any operation.
   async function run(name: string, input: unknown, options: ControlCallOptions = {}): Promise<never> {
-    const request = { name, input, transport }
-    if (file.protocolVersion !== undefined) return (await sendControlMessage(endpoint, { request }, options)) as never
-    // A server without a protocol version speaks version 1, which takes a `question` instead of a `request`.
-    const question = toLegacyQuestion(request)
-    if (question === undefined)
-      throw new CommandFailure(`the cluster in ${folder} is running an older version of Brokerbench: restart it`)
-    return fromLegacyAnswer(request, await sendControlMessage(endpoint, { question }, options)) as never
+    return (await sendControlMessage(endpoint, { request: { name, input, transport } }, options)) as never
   }
-  return { call: run, run, faultsUrl: file.faultsUrl ?? '' }
+  return { call: run, run, faultsUrl: file.faultsUrl }
 }

@@ -6,10 +6,11 @@ import type { ExplanationRequest } from '../../diagnosis/explanations/subjects.t
 import { formatList } from '../../shared/text/lists.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { ClusterApi } from '../connection/command-workbench.ts'
+import { ignoreUnsupportedCall } from '../connection/control-client.ts'
 
 interface ReadFindings extends Explanations {
   readonly findings: readonly Finding[]
-  /** Null if the clients' requests cannot be observed, or an app of an earlier release does not report it. */
+  /** Null if the clients' requests cannot be observed. */
   readonly coverage: DiagnosisScope | null
   /** On a cluster whose clients cannot be observed: what was checked instead, and what was not. */
   readonly limits: readonly string[]
@@ -18,13 +19,12 @@ interface ReadFindings extends Explanations {
 }
 
 export async function readFindings(cluster: ClusterApi, isRecent: boolean, subject: ExplanationRequest): Promise<ReadFindings> {
-  const coverage = await cluster.call('findings.coverage', {}).catch(() => undefined)
+  const coverage = await cluster.call('findings.coverage', {})
   // This waits for the first samples, so it comes before the findings.
   const sampled = coverage === null ? await cluster.call('findings.sampled', {}) : undefined
-  // A proxy and an app of an earlier release lack this call.
-  const unsettled = await cluster.call('findings.unsettled', { group: subject.group }).catch(() => undefined)
+  const unsettled = await cluster.call('findings.unsettled', { group: subject.group }).catch(ignoreUnsupportedCall)
   const findings = await cluster.call(isRecent ? 'findings.recent' : 'findings.all', {})
-  // A proxy and an app of an earlier release have findings, but no explanations.
+  // The findings are shown even if their explanations fail.
   const explained = await cluster
     .call('findings.explain', subject)
     .catch((error: unknown) => ({ explanations: [], missing: [`No explanations are available: ${messageOf(error)}`] }))
@@ -33,7 +33,7 @@ export async function readFindings(cluster: ClusterApi, isRecent: boolean, subje
     about.kind === 'group' && findings.some(it => it.id === id && it.closed === undefined && it.groups.includes(about.group))
   const stalls = unsettled?.unconfirmed.filter(it => !isConfirmed(it)).map(it => `${it.sentence} ${it.evidence}`) ?? []
   const limits = sampled === undefined ? [] : describeLimits(sampled, unsettled?.unjudged)
-  return { ...explained, findings, coverage: coverage ?? null, limits, stalls }
+  return { ...explained, findings, coverage, limits, stalls }
 }
 
 /** Rounds to whole seconds, and to at least one. */

@@ -50,11 +50,10 @@ export type PublicFinding = Pick<
   'id' | 'level' | 'clients' | 'groups' | 'topics' | 'error' | 'sentence' | 'evidence' | 'cure'
 >
 
-/** `groups` and `topics` default to empty lists, because a finding received from an app of an earlier release lacks them. */
 export function toPublicFinding(finding: PublicFinding & Pick<Finding, 'caveat'>): PublicFinding {
   const { id, level, clients, groups, topics, error, sentence, caveat, cure } = finding
   const evidence = caveat === undefined ? finding.evidence : `${finding.evidence} ${caveat}`
-  return { id, level, clients, groups: groups ?? [], topics: topics ?? [], ...(error && { error }), sentence, evidence, cure }
+  return { id, level, clients, groups, topics, ...(error && { error }), sentence, evidence, cure }
 }
 
 /** Whether the finding's own text already says how often it has occurred. */

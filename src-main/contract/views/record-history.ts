@@ -23,8 +23,8 @@ export interface RecordHistory {
   readonly events: readonly HistoryEvent[]
   /** The groups that consume the topic, those with the most serious outcome first. Empty for the outcomes `rejected` and `not-found`. */
   readonly groups: readonly GroupHistory[]
-  /** The clients that fetched the partition outside these groups. Missing in a response from an app of an earlier release. */
-  readonly consumers?: readonly ConsumerHistory[]
+  /** The clients that fetched the partition outside these groups. */
+  readonly consumers: readonly ConsumerHistory[]
   /**
    * Null if the record was selected by offset. For a key or filter, the history is about the newest match, and `others` lists older
    * matches. `hasMore` is true if the search stopped at its limit of matches.

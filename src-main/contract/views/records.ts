@@ -141,8 +141,7 @@ export interface DamagedRecords {
 
 /** Batch metadata that can be shown in columns. */
 export interface RowBatch {
-  /** Missing in responses from earlier releases of the app. */
-  readonly baseOffset?: number
+  readonly baseOffset: number
   readonly leaderEpoch: number
   /** -1 if there is none. */
   readonly producerId: number

@@ -43,9 +43,8 @@ export function summarizeLibraryDefaults(findings: readonly ReportedFinding[]): 
 const endings = { recovery: 'Ended: it has not recurred.', departure: 'Ended: the application has disconnected.' }
 
 function formatFinding(finding: ReportedFinding, { isVerbose, withManualLinks }: FindingsTextOptions): string {
-  // An app of an earlier release sends no groups or topics.
   const { id, level, clients, groups, topics, sentence, evidence, caveat, cure, repeats, closed } = finding
-  const nameLines = Object.entries({ Clients: clients, Groups: groups ?? [], Topics: topics ?? [] })
+  const nameLines = Object.entries({ Clients: clients, Groups: groups, Topics: topics })
     .filter(([, names]) => names.length > 0)
     .map(([label, names]) => `${label}: ${names.map(it => JSON.stringify(it)).join(', ')}`)
   return formatSection(`${level}: ${sentence} [${id}]`, [

@@ -62,7 +62,7 @@ const marginDivisor = 20
 
 /** Returns the range of all known times, with a margin. */
 function findAxisRange(history: RecordHistory, startMs: number | undefined): TimeRange | null {
-  const { events, groups, consumers = [], outcome, asOfMs } = history
+  const { events, groups, consumers, outcome, asOfMs } = history
   const consumerEvents = [...groups, ...consumers].flatMap(consumer => consumer.events)
   const times = [...events, ...consumerEvents].flatMap(({ time }) => (time ? [time.fromMs, time.toMs] : []))
   if (startMs !== undefined) times.push(startMs)

@@ -79,7 +79,7 @@ export function HistoryView({ connection, history, link }: HistoryViewProps) {
     'history.groups',
   )
   // These consumers have fetched from the record's partition without being members of one of the groups.
-  const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [], 'history.consumers')
+  const [consumers, moreConsumersButton] = usePaged(history.consumers, 'history.consumers')
   // A record that the broker rejected has no `position`. A deleted record has a position, but its content (`row`) is null.
   const record = position === null ? null : { topic, partition: position.partition, offset: position.offset }
   const readableRecord = row === null ? null : record

@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import { openApi } from '../../../src-main/api/api.ts'
 import { startControlServer } from '../../../src-main/api/control/control-socket.ts'
 import { createDispatcher } from '../../../src-main/base/calls/dispatcher.ts'
@@ -174,26 +173,5 @@ describe('the control socket and HTTP', () => {
     expect(new TextDecoder().decode((await reader?.read())?.value)).toBe('{"item":[]}\n')
     await reader?.cancel()
     await cancelled.promise
-  })
-
-  it('still work in protocol version 1', async () => {
-    const echo = async (input: unknown) => input
-    const { folder } = await serve({
-      'snapshots.save': echo,
-      'faults.remove': echo,
-      async *'slices.open'(input: unknown) {
-        yield { report: null }
-        yield { report: input }
-      },
-    })
-    const path = join(folder, 'running.json')
-    writeFileSync(path, JSON.stringify({ ...(JSON.parse(readFileSync(path, 'utf8')) as object), protocolVersion: undefined }))
-    const lock = lockFile(join(folder, '.lock'))
-    onTestFinished(() => lock?.release())
-    const cluster = clusterRunningIn(folder, 'start it')
-    expect(await cluster.call('snapshots.save', { name: 'a' })).toEqual({ name: 'a', replaces: false })
-    expect(await cluster.call('faults.remove', { connection: 'local', id: 3 })).toEqual({ connection: 'local', id: 3 })
-    expect(await cluster.run('slices.open', { path: 'p', names: {} }, {})).toEqual({ report: { path: 'p', names: {} } })
-    await expect(cluster.call('app.info', {})).rejects.toThrow('older version')
   })
 })

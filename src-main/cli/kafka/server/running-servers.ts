@@ -40,8 +40,7 @@ const checkEveryMs = 250
 /** Containers may share the folder, and a process id means nothing outside its own namespace. */
 const readPidNamespace = (): string => String(existsSync('/proc/self/ns/pid') ? statSync('/proc/self/ns/pid').ino : 0)
 
-/** Releases up to 0.4.0 name no namespace. */
-const isFromThisNamespace = (name: string): boolean => /^\d+\.json$/.test(name) || name.endsWith(`.${readPidNamespace()}.json`)
+const isFromThisNamespace = (name: string): boolean => name.endsWith(`.${readPidNamespace()}.json`)
 
 /** A container may run under a user id that has no name. */
 function userName(): string {

@@ -4,13 +4,14 @@ import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import { pastGroupsMax } from '../../../contract/limits.ts'
-import type { Finding, GroupDiagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
+import type { GroupDiagnosis, WaitingGroup } from '../../../contract/views/findings.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../../diagnosis/groups/diagnose-group.ts'
 import { silenceMinMs } from '../../../diagnosis/inputs/silence-rule.ts'
 import { fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import { listAffectedGroups } from '../../../shared/group-findings.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
+import { ignoreUnsupportedCall } from '../../connection/control-client.ts'
 import type { AppCalls } from '../../connection/running-cluster.ts'
 import { lookUpOffsets } from '../../kafka/groups/read-groups.ts'
 import { isExamined, type ShownState, toShownState, waitForDiagnosis } from '../group-diagnosis.ts'
@@ -104,16 +105,15 @@ export async function listWaitingGroups(
 ): Promise<readonly WaitingGroup[]> {
   const names = new Set(rows.map(it => it.group))
   const request = areNamed ? { groups: [...names].slice(0, explainedGroupsMax) } : {}
-  async function read() {
-    // An app of an earlier release lacks this call.
-    const fromApp = await app
-      ?.call('findings.waiting', { ...request, connection: app.connection }, { signal })
-      .catch(() => undefined)
-    if (fromApp !== undefined) return fromApp
+  async function sample() {
     const isWorthSampling = isClusterOpen() || (areNamed && client !== undefined && (await hasSilentTopic(client, rows)))
     return isWorthSampling ? await (await openCluster()).call('findings.waiting', request) : []
   }
-  return (await read().catch(() => [])).filter(it => names.has(it.group))
+  const fromApp = await app
+    ?.call('findings.waiting', { ...request, connection: app.connection }, { signal })
+    .catch(ignoreUnsupportedCall)
+  // A sampler needs more permissions than the rest of the command.
+  return (fromApp ?? (await sample().catch(() => []))).filter(it => names.has(it.group))
 }
 
 async function hasSilentTopic(client: KafkaClient, rows: readonly GroupTopicLag[]): Promise<boolean> {
@@ -126,12 +126,6 @@ async function hasSilentTopic(client: KafkaClient, rows: readonly GroupTopicLag[
 
 /** The groups for which the app has findings, even if they have no lag. */
 export async function listGroupsWithFindings(app: AppCalls | undefined): Promise<ReadonlySet<string>> {
-  const findings = (await app?.call('findings.recent', { connection: app.connection }).catch(() => undefined)) ?? []
-  return new Set(findings.map(withGroups).flatMap(listAffectedGroups))
+  const findings = (await app?.call('findings.recent', { connection: app.connection })) ?? []
+  return new Set(findings.flatMap(listAffectedGroups))
 }
-
-/** An app of an earlier release sends no groups. */
-const withGroups = (finding: Finding): Finding => ({
-  ...finding,
-  groups: finding.groups ?? (finding.about.kind === 'group' ? [finding.about.group] : []),
-})

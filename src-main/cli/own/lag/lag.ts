@@ -6,6 +6,7 @@ import type { AppCalls } from '../../connection/running-cluster.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
+import { ignoreUnsupportedCall, NotRunningFailure } from '../../connection/control-client.ts'
 import { diagnoseGroups, type DiagnosisSources, listGroupsWithFindings, listWaitingGroups } from './group-diagnoses.ts'
 import { formatVerdict } from '../group-diagnosis.ts'
 import { findWatchingApp, openGroupSource } from './group-source.ts'
@@ -45,6 +46,7 @@ type Context = CommandContext<typeof options>
 
 /** What the command keeps from one refresh to the next. */
 interface Session extends Omit<DiagnosisSources, 'signal'> {
+  runningApp: AppCalls | undefined
   /** The lag that was last printed for each group and topic. */
   readonly previousLags: Map<string, Lag>
 }
@@ -93,7 +95,11 @@ async function printLags(context: Context, session: Session): Promise<void> {
     const printedRows = await refresh(context, session).catch((error: unknown) => {
       // Ctrl-C cancels the calls to the app, and is the normal end of `--watch`.
       if (given.watch && io.signal.aborted) return []
-      throw error
+      // The user may quit an app that only supplied the explanations.
+      const hasAppQuit = error instanceof NotRunningFailure && session.runningApp !== session.source.app
+      if (!given.watch || !hasAppQuit) throw error
+      session.runningApp = undefined
+      return []
     })
     for (const it of printedRows) session.previousLags.set(toRowKey(it), it.lag)
     if (given.watch) await pause(given.every ?? defaultIntervalMs, io.signal)
@@ -181,13 +187,10 @@ function reportRemovedRecords(rows: readonly GroupTopicLag[], io: CommandIo): vo
     if (removed !== undefined) io.printError(`${group} never consumed ${removed} records of ${topic} that have been removed`)
 }
 
-/**
- * Consumers that never commit have no rows, but the running app can derive their lag from their fetches. This returns a line for each.
- * Errors are ignored, because an app of an earlier release does not support the call.
- */
+/** Consumers that never commit have no rows, but the running app can derive their lag from their fetches. This returns a line for each. */
 async function describeFetchLags(runningApp: AppCalls | undefined, groups: readonly string[]): Promise<string[]> {
   const consumers =
-    (await runningApp?.call('groups.fetchLags', { connection: runningApp.connection }).catch(() => undefined)) ?? []
+    (await runningApp?.call('groups.fetchLags', { connection: runningApp.connection }).catch(ignoreUnsupportedCall)) ?? []
   return consumers
     .filter(it => groups.length === 0 || groups.includes(it.name))
     .map(it => `${it.name}: By fetch position, its lag in ${it.topic} is ${formatLag(it.lag, 'sentence')}. It has not committed.`)

@@ -3,6 +3,7 @@ import type { PastLag, TimeRange } from '../../../contract/views/past-lag.ts'
 import type { HistoryRequest } from '../../../sampling/past-lag/rebuild-history.ts'
 import type { ViewClock } from '../../../shared/fields/saved-view.ts'
 import type { ClusterApi } from '../../connection/command-workbench.ts'
+import { ignoreUnsupportedCall } from '../../connection/control-client.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { parseTimeRange } from '../records/selection-options.ts'
 
@@ -29,6 +30,5 @@ export function parseHistoryRange(
 }
 
 export async function readGroupHistory({ app, rebuild }: HistorySources, request: HistoryRequest): Promise<GroupHistory> {
-  // An app of an earlier release lacks this call.
-  return (await app?.call('groups.account', request).catch(() => undefined)) ?? (await rebuild(request))
+  return (await app?.call('groups.account', request).catch(ignoreUnsupportedCall)) ?? (await rebuild(request))
 }

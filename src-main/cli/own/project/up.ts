@@ -157,10 +157,7 @@ async function prepareEmptying(options: UpOptions): Promise<() => Promise<void>>
 
 /** Returns whether the cluster still differs from the file or the flags. */
 function printApplied(applied: AppliedProject, options: UpOptions): boolean {
-  const { changes, notes, skipped, needsRestart, snapshot, fields, pid } = applied
-  const differences = (applied.differences as readonly string[] | undefined) ?? [
-    'unknown, because an earlier release is running the cluster.',
-  ]
+  const { changes, notes, skipped, differences, needsRestart, snapshot, fields, pid } = applied
   const lines = [
     ...changes,
     ...notes,

@@ -114,7 +114,7 @@ async function browseInApp(app: AppCalls, { context }: CommandCluster, job: Brow
   if (follow !== undefined && printed !== undefined) {
     if (signal.aborted || printed.problem !== null) return printed
     if (result.status === 'rejected') throw result.reason
-    throw new CommandFailure('the app has stopped following; if it is running an older version of Brokerbench, restart it')
+    throw new CommandFailure('the app has stopped following')
   }
   if (result.status === 'fulfilled' && result.value.kind === 'printed') return result.value
   if (result.status === 'rejected' && !signal.aborted) throw result.reason

@@ -49,7 +49,7 @@ export const explain = defineCommand({
 /** Returns the lines of the report: a headline, the record's own events, the events of each consumer, and notes. */
 export function formatHistory(history: RecordHistory): string[] {
   const { topic, position, row: record, headline, events, matches, stillHere } = history
-  const consumersWithoutGroup = history.consumers ?? []
+  const consumersWithoutGroup = history.consumers
   const consumers = [...history.groups, ...consumersWithoutGroup]
   const timeWidth = widthOf([...events, ...consumers.flatMap(it => it.events)].map(formatTime))
   const formatEvent = (event: HistoryEvent) =>

@@ -13,6 +13,7 @@ import { scan } from '../../../records/search/scan-loop.ts'
 import { findDeadLetters } from '../../../transfer/dead-letters/find-dead-letters.ts'
 import type { CommandCluster } from '../../connection/command-cluster.ts'
 import { openCluster } from '../../connection/open-cluster.ts'
+import { ignoreUnsupportedCall } from '../../connection/control-client.ts'
 import { type AppCalls, connectToApp } from '../../connection/running-cluster.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { localTimeZone, parseFilter, selectDecoding, toDecoderInput } from './selection-options.ts'
@@ -55,12 +56,8 @@ export async function readHistory(
   if (explainer !== undefined) {
     const app = connectToApp(explainer)
     const input = { ...request, ...toDecoderInput(given), connection: app.connection }
-    try {
-      return { history: await app.call('records.explain', input, { signal: io.signal }), app }
-    } catch (error) {
-      // A proxy, or an app of another version, may lack this call.
-      if (explainer.app.version === io.version) throw error
-    }
+    const history = await app.call('records.explain', input, { signal: io.signal }).catch(ignoreUnsupportedCall)
+    if (history !== undefined) return { history, app }
   }
   return { history: await buildHistoryFromLog(cluster, request) }
 }

@@ -7,6 +7,7 @@ import {
   toJsonPoint,
   toJsonSummary,
 } from '../../../../src-main/cli/own/lag/history-output.ts'
+import { refused } from '../../../../src-main/base/failures.ts'
 import { type GroupHistory, parseHistoryRange, readGroupHistory } from '../../../../src-main/cli/own/lag/read-history.ts'
 import { toEstimate, toLag } from '../../../../src-main/contract/lag.ts'
 import type { LagSample } from '../../../../src-main/contract/views/groups.ts'
@@ -134,5 +135,6 @@ it('rebuilds the history itself only if the app lacks the call', async () => {
   const read = (call: () => Promise<unknown>) =>
     readGroupHistory({ app: { call: call as never }, rebuild: () => Promise.resolve(rebuilt) }, request)
   expect(await read(() => Promise.resolve(fromApp))).toBe(fromApp)
-  expect(await read(() => Promise.reject(new Error('unknown call')))).toBe(rebuilt)
+  expect(await read(() => Promise.reject(refused('unknown call', undefined, 'UNSUPPORTED_CALL')))).toBe(rebuilt)
+  await expect(read(() => Promise.reject(refused('damaged')))).rejects.toThrow('damaged')
 })

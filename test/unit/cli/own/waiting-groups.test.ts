@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { refused } from '../../../../src-main/base/failures.ts'
 import { type DiagnosisSources, listWaitingGroups } from '../../../../src-main/cli/own/lag/group-diagnoses.ts'
 import type { GroupTopicLag } from '../../../../src-main/cli/own/lag/topic-lags.ts'
 
@@ -19,7 +20,12 @@ it('lag trusts an app that lists no waiting group', async () => {
   expect(await listWaitingGroups(rows, true, sources)).toEqual([])
 })
 
-it('lag finds waiting groups with its own sampler if the app is of an earlier release', async () => {
-  const sources = createSources(() => Promise.reject(new Error('there is no call "findings.waiting"')))
+it('lag finds waiting groups with its own sampler behind a proxy, which lacks the call', async () => {
+  const sources = createSources(() => Promise.reject(refused('unknown call', undefined, 'UNSUPPORTED_CALL')))
   expect(await listWaitingGroups(rows, true, sources)).toEqual(waiting)
+})
+
+it('lag reports any other failure of the app', async () => {
+  const sources = createSources(() => Promise.reject(refused('damaged')))
+  await expect(listWaitingGroups(rows, true, sources)).rejects.toThrow('damaged')
 })
