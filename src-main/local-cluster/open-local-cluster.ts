@@ -25,7 +25,7 @@ import {
   type DataDirectory,
   type DataDirectoryLock,
 } from './data/data-directory.ts'
-import { firstFormat, fitFirstFormat, formatForNewLevels, hasSecuredFormat } from './data/directory-format.ts'
+import { hasSecuredFormat } from './data/directory-format.ts'
 import { defaultReserveBytes, type DiskWatch, releaseSpareIfExhausted, watchDisk } from './data/disk-watch.ts'
 import { formatVoters, resetAndFormatCluster, wipeDataDirectory } from './data/format-cluster.ts'
 import { repairBrokerDirectory } from './data/repair-broker-directory.ts'
@@ -288,7 +288,7 @@ function createHost(initialShape: ClusterShape, resources: HostResources, env: L
         onEvent({ level: 'warn', event: 'log-directory.repaired', fields: { repair: repairWarning } })
       const allProperties = withReserve(properties)
       if (!cluster.shape.isTemporary) allProperties.set(keepOffsetsProperty, 'auto')
-      return env.run(allProperties, onEvent, onRecovery, createFormatGuard(directory))
+      return env.run(allProperties, onEvent, onRecovery)
     },
     onEvent: env.onEvent,
     onStop: resources.onStop,
@@ -306,18 +306,6 @@ function createHost(initialShape: ClusterShape, resources: HostResources, env: L
     saveProperties: shape => saveProperties(shape, directory),
   })
   return cluster
-}
-
-/**
- * Older releases of Brokerbench open a data directory only if `cluster.json` has the first format version, and they cannot handle newer
- * feature levels, such as a higher `metadata.version`. A broker calls the returned function before it changes feature levels, so that the
- * format version can be raised first. Returns undefined if it has already been raised.
- */
-function createFormatGuard(directory: DataDirectory): ((levels: ReadonlyMap<string, number>) => void) | undefined {
-  if (directory.file.version !== firstFormat) return undefined
-  return levels => {
-    if (!fitFirstFormat(levels)) directory.remember(formatForNewLevels(directory.file))
-  }
 }
 
 async function openSnapshotStore(

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { featureRecords } from '../../broker-core/broker/controller/feature-levels.ts'
@@ -56,26 +56,17 @@ async function upgrade({ host }: LocalWorkbench, feature: string, maxVersionLeve
 }
 
 describe('the format of a data directory', () => {
-  it('stays 1 with the levels of an older release, and is 2 before they are raised', async () => {
+  it('is raised to 2 when it is opened, which changes neither its security nor its feature levels', async () => {
     const folder = releasedCluster()
+    expect(formatOf(folder)).toBe(1)
     const bench = await opened(folder)
     await bench.host.start()
+    expect([formatOf(folder), bench.host.shape.security]).toEqual([2, undefined])
     expect(await upgrade(bench, 'share.version', 2, true)).toBe('NONE')
     expect(await upgrade(bench, 'share.version', 3)).toBe('INVALID_UPDATE_VERSION')
-    expect(await upgrade(bench, 'metadata.version', 30)).toBe('NONE')
-    expect([formatOf(folder), levelOf(folder, 'metadata.version'), levelOf(folder, 'share.version')]).toEqual([1, 30, 1])
-
-    // Nothing can replace a folder, so the format cannot be written.
-    const file = join(folder, 'cluster.json')
-    renameSync(file, `${file}.aside`)
-    mkdirSync(file)
-    expect(await upgrade(bench, 'share.version', 2)).toBe('FEATURE_UPDATE_FAILED')
-    expect(levelOf(folder, 'share.version')).toBe(1)
-    rmSync(file, { recursive: true })
-    renameSync(`${file}.aside`, file)
-
+    expect([levelOf(folder, 'metadata.version'), levelOf(folder, 'share.version')]).toEqual([30, 1])
     expect(await upgrade(bench, 'share.version', 2)).toBe('NONE')
-    expect([formatOf(folder), levelOf(folder, 'share.version')]).toEqual([2, 2])
+    expect(levelOf(folder, 'share.version')).toBe(2)
   })
 
   it('is 2 for a new cluster, which is not secured by that', async () => {
@@ -88,13 +79,6 @@ describe('the format of a data directory', () => {
     const folder = releasedCluster()
     await (await opened(folder)).host.reset()
     expect([formatOf(folder), levelOf(folder, 'metadata.version')]).toEqual([2, 33])
-  })
-
-  it('is 2 once another program has raised the levels', async () => {
-    const folder = releasedCluster()
-    appendLevel(folder, 'metadata.version', 31)
-    await opened(folder)
-    expect(formatOf(folder)).toBe(2)
   })
 })
 

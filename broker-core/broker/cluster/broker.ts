@@ -35,7 +35,6 @@ import type { SecurityChange } from './listeners/security-change.ts'
 import { openStorage, type OpenStorage, runWhenFilesUnlocked } from './open-storage.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
 import { brokerConnector } from './peer-wiring.ts'
-import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 import { createRequestHandling } from './listeners/request-handling.ts'
 
 export type { RecoveryProgress, ShutdownFiles } from '../storage/directory/log-directory-port.ts'
@@ -110,8 +109,6 @@ export interface RunningBroker {
 interface BrokerObserver {
   /** Reports the progress of log recovery after an unclean shutdown, for one log directory after the other. */
   onRecovery?(progress: RecoveryProgress): void
-  /** Called before this node, as the active controller, changes feature levels. */
-  readonly beforeLevels?: BeforeLevels | undefined
   /**
    * When several brokers start together, this resolves to a metadata offset once they are ready. The broker delays client requests
    * until it has applied the metadata up to that offset.
@@ -162,7 +159,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   const connectToBroker = brokerConnector(shared, node.metadata)
   const requestHandling = createRequestHandling(
     { ...shared, connectToBroker },
-    { node, storage, settings, beforeLevels: observer.beforeLevels, bug: stopWithError, storageFailed },
+    { node, storage, settings, bug: stopWithError, storageFailed },
   )
   const running = runBroker({ ...shared, ...requestHandling, failure, storage, listeners, node }, observer.clusterReady)
   handleDiskFailure = running.diskFailed

@@ -14,15 +14,12 @@ import type { Dispatch } from './dispatch.ts'
 import { handler, type Handler } from './handler.ts'
 import { alterUserScramCredentialsHandler } from './handlers/51-alter-user-scram-credentials.ts'
 import { describeQuorumHandler } from './handlers/55-describe-quorum.ts'
-import type { BeforeLevels } from './handlers/57-update-features.ts'
 import { envelopeHandler } from './handlers/58-envelope.ts'
 import { brokerHeartbeatHandler } from './handlers/63-broker-heartbeat.ts'
 
 interface ControllerHandlerParts {
   readonly raft: RaftNode
   readonly controller: Controller
-  /** Awaited before new feature levels are written to the metadata log. If it rejects, they are not written. */
-  readonly beforeLevels?: BeforeLevels | undefined
   /**
    * Returns this listener's request dispatcher, which runs the requests that brokers forward in an Envelope. It is a function, because
    * the dispatcher is built from these handlers.
@@ -40,7 +37,7 @@ export function controllerHandlers(parts: ControllerHandlerParts): Handler[] {
   return [
     ...quorumHandlers(raft),
     envelopeHandler(envelopeOptions),
-    ...decisions.map(decision => decision.handler(controller, parts.beforeLevels)),
+    ...decisions.map(decision => decision.handler(controller)),
     alterUserScramCredentialsHandler(controller),
     brokerHeartbeatHandler(controller),
   ]

@@ -33,14 +33,13 @@ import { decideBrokerRegistration } from '../controller/decisions/register-broke
 import { decideControllerRegistration, decideUnregisterController } from '../controller/decisions/register-controller.ts'
 import { decideUnregisterBroker } from '../controller/decisions/unregister-broker.ts'
 import type { Controller, ControllerState, ControllerDecision } from '../controller/controller.ts'
+import { decideUpdateFeatures } from '../controller/decisions/features.ts'
 import type { Handler } from './handler.ts'
 import { createControllerHandler, notController } from './handlers/decided.ts'
-import { type BeforeLevels, updateFeaturesHandler } from './handlers/57-update-features.ts'
 
 interface DecidedApi {
   readonly api: Api
-  /** `beforeLevels` is a hook for UpdateFeatures, which runs before new feature levels are written. */
-  handler(controller: Controller, beforeLevels?: BeforeLevels): Handler
+  handler(controller: Controller): Handler
 }
 
 const defineDecidedApi = <A extends Api>(
@@ -125,7 +124,7 @@ export const decisions: readonly DecidedApi[] = [
   // AlterPartition (56): REPL-05.
   defineDecidedApi(alterPartition, decideAlterPartition, () => ({ throttleTimeMs: 0, errorCode, topics: [] })),
   // UpdateFeatures (57): META-11.
-  { api: updateFeatures, handler: updateFeaturesHandler },
+  defineDecidedApi(updateFeatures, decideUpdateFeatures, () => ({ throttleTimeMs: 0, ...notController, results: [] })),
   // BrokerRegistration (62).
   defineDecidedApi(brokerRegistration, decideBrokerRegistration, () => ({
     throttleTimeMs: 0,

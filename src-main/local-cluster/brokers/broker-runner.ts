@@ -79,6 +79,4 @@ export type RunBroker = (
   onEvent: (event: BrokerEvent) => void,
   /** Called a few times a second while the broker recovers its logs after an unclean shutdown. */
   onRecovery: (progress: RecoveryProgress) => void,
-  /** Called before the broker changes feature levels. If it throws, they stay as they are. */
-  beforeLevels?: (levels: ReadonlyMap<string, number>) => void,
 ) => BrokerHandle

@@ -18,8 +18,6 @@ import type { InternalConnections } from '../security/internal-connections.ts'
 
 export interface BrokerStart {
   readonly properties: ReadonlyMap<string, string>
-  /** Whether the broker must ask the host before it changes feature levels, such as `metadata.version`. */
-  readonly asksBeforeChangingLevels: boolean
   /** Shared memory in which the brokers of a test cluster register their connections to each other. Undefined for other clusters. */
   readonly internalConnections: SharedArrayBuffer | undefined
 }
@@ -43,8 +41,6 @@ export interface BrokerHostMethods {
   log(event: BrokerEvent): void
   /** Reports the progress of log recovery, before `ready`. The host cannot poll for it, because the thread is blocked meanwhile. */
   recovering(progress: RecoveryProgress): void
-  /** The broker waits for this call before it changes feature levels, and leaves them unchanged if it throws. */
-  beforeLevels(levels: ReadonlyMap<string, number>): void
   /** The last call before the thread exits: the broker could not start, or has failed. */
   failed(failure: BrokerThreadFailure): void
 }
@@ -82,7 +78,7 @@ export function brokersInThreads(
     return new Worker(entryPath, { name: 'broker' })
   }
   return {
-    run(properties, onEvent, onRecovery, beforeLevels) {
+    run(properties, onEvent, onRecovery) {
       const worker = takePrepared(preparedWorkers) ?? newThread()
       const { threadId } = worker
       worker.once('exit', () => internalConnections?.forgetThread(threadId))
@@ -90,13 +86,11 @@ export function brokersInThreads(
       serveRpc<BrokerHostMethods>(worker, {
         ready: metadataOffset => supervisor.onReady(metadataOffset),
         recovering: onRecovery,
-        beforeLevels: beforeLevels ?? (() => undefined),
         log: event => supervisor.onLog(event),
         failed: failure => supervisor.onFailed(failure),
       })
       const start: BrokerStart = {
         properties,
-        asksBeforeChangingLevels: beforeLevels !== undefined,
         internalConnections: internalConnections?.memory,
       }
       return startInThread(worker, start, supervisor)

@@ -82,7 +82,7 @@ serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
  * snapshot copies the broker's files. Both are separate from the main port, so that the thread can poll them even while it is blocked.
  */
 async function start(options: BrokerStart, faultPort: MessagePort, snapshotPort: MessagePort): Promise<void> {
-  const { properties, asksBeforeChangingLevels, internalConnections } = options
+  const { properties, internalConnections } = options
   const isTestCluster = internalConnections !== undefined
   if (isTestCluster) {
     skipDiskSyncs()
@@ -96,10 +96,8 @@ async function start(options: BrokerStart, faultPort: MessagePort, snapshotPort:
     const pollSnapshotPort = serveHolds(snapshotPort, () => broker?.readyForCopy() ?? new Map())
     // A snapshot must also work while a fault has paused this thread, so the snapshot port is polled during a pause.
     const { faults, ready: allowPauses } = serveFaults(faultPort, createEnv(internalConnections), pollSnapshotPort)
-    // `beforeLevels` lets the host act before this node, as the controller, changes feature levels such as metadata.version.
     const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => host.notify('recovering', progress),
-      beforeLevels: asksBeforeChangingLevels ? levels => host.call('beforeLevels', levels) : undefined,
       clusterReady: clusterReady.promise,
       tracksProduceAttempts: isTestCluster,
     }

@@ -15,12 +15,12 @@ import { findForeignEntry } from './foreign-files.ts'
 import { rebuildClusterFile } from './rebuild-cluster-file.ts'
 import { hasSecurityFiles, isSecured, securityFileOf } from '../security/cluster-security.ts'
 import {
-  brokersFitFirstFormat,
+  checkFeatureLevels,
   firstFormat,
-  formatForNewLevels,
   hasSecuredFormat,
   secondFormat,
   securedFormat,
+  unsecuredFormat,
 } from './directory-format.ts'
 import { diskFullFailure, writeFailure } from '../../base/files/file-errors.ts'
 
@@ -112,7 +112,7 @@ export function openDataDirectory(
   // These three checks must run before locking, because taking the lock already writes to the directory.
   refuseNewerFiles(path)
   refuseForeignFiles(path)
-  const fitsFirstFormat = checkFeatureLevels(path)
+  refuseNewerFeatures(path)
   makeWritable(path)
   const directoryLock = takeLock(path, lock)
   try {
@@ -120,7 +120,7 @@ export function openDataDirectory(
     const storedFile = readOrCreateClusterFile(path, requested, onProblem)
     refuseSplitBroker(path, storedFile)
     refuseFewerBrokers(path, storedFile, requested.brokers)
-    let file = upgradeFormat(storedFile, { path, fitsFirstFormat })
+    let file = upgradeFormat(storedFile, path)
     const wasUpgraded = file !== storedFile
     if (wasUpgraded || !existsSync(filePath)) writeJsonFile(filePath, file)
     return {
@@ -169,10 +169,9 @@ export function refuseForeignFiles(path: string): void {
     )
 }
 
-/** Returns whether the cluster's feature levels fit the first format. Throws if they are too new for this release. */
-function checkFeatureLevels(path: string): boolean {
+function refuseNewerFeatures(path: string): void {
   try {
-    return brokersFitFirstFormat(path)
+    checkFeatureLevels(path)
   } catch (error) {
     throw error instanceof NewerLevelError ? new DataDirectoryError(error.message) : error
   }
@@ -269,15 +268,11 @@ function refuseFewerBrokers(path: string, file: ClusterFile, requestedBrokers: n
     )
 }
 
-/** Returns a copy in the second format if the cluster needs it, and otherwise `file` itself. */
-function upgradeFormat(
-  file: ClusterFile,
-  { path, fitsFirstFormat }: { readonly path: string; readonly fitsFirstFormat: boolean },
-): ClusterFile {
+/** Returns `file` itself if its format is right. */
+function upgradeFormat(file: ClusterFile, path: string): ClusterFile {
   // Earlier releases secured a cluster without changing its format.
   if (!hasSecuredFormat(file) && isSecured(path)) return { ...file, ...securedFormat }
-  if (!fitsFirstFormat && file.version === firstFormat) return { ...file, ...formatForNewLevels(file) }
-  return file
+  return file.version === firstFormat ? { ...file, ...unsecuredFormat } : file
 }
 
 /** Converts an error about a full disk into one for the user. Returns undefined for any other error. */

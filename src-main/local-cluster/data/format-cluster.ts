@@ -13,7 +13,6 @@ import { removePath } from '../../base/files/file-operations.ts'
 import { writeReplacedMarkers } from '../../settings/directories.ts'
 import { brokerDirectory, type ClusterShape, nodeProperties } from '../cluster-shape.ts'
 import { type DataDirectory, newIdentity } from './data-directory.ts'
-import { formatForNewLevels } from './directory-format.ts'
 
 const ignoreWarning = (): undefined => undefined
 
@@ -51,8 +50,7 @@ export async function wipeDataDirectory(directory: DataDirectory): Promise<void>
     await markAsResetting(directory)
   }
   await removeBrokerFolders(directory.path)
-  // The new cluster will have the latest feature levels, which may require a newer format version of `cluster.json`.
-  directory.remember({ ...newIdentity(directory.file.brokers), ...formatForNewLevels(directory.file), isResetting: false })
+  directory.remember({ ...newIdentity(directory.file.brokers), isResetting: false })
 }
 
 async function markAsResetting(directory: DataDirectory): Promise<void> {

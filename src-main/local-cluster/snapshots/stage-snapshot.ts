@@ -7,7 +7,7 @@ import { removePath } from '../../base/files/file-operations.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
 import { type ClusterFile, type DataDirectory, newIdentity } from '../data/data-directory.ts'
-import { brokersFitFirstFormat as checkFeatureLevels, formatForNewLevels } from '../data/directory-format.ts'
+import { checkFeatureLevels } from '../data/directory-format.ts'
 import { chooseAddedPorts, type IsPortFree } from '../port-choice.ts'
 import type { ClusterSecurity } from '../security/cluster-security.ts'
 import { type BrokerFile, copyFiles, type Volume } from './linked-copy.ts'
@@ -65,7 +65,6 @@ export async function stageEmptyCluster({ path, file }: DataDirectory, controlle
   return {
     ...withControllerCount(file, controllerCount),
     ...newIdentity(controllerCount),
-    ...formatForNewLevels(file),
     properties: {},
     isResetting: false,
     hasUnprotectedRestore: undefined,

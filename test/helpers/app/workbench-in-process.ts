@@ -134,7 +134,7 @@ export const runBrokersInThisThread =
 
 function runBroker(
   createEnv: typeof steadyEnv,
-  ...[properties, onEvent, onRecovery, beforeLevels]: Parameters<RunBroker>
+  ...[properties, onEvent, onRecovery]: Parameters<RunBroker>
 ): ReturnType<RunBroker> {
   const logger: Logger = { write: (level, event, fields = {}) => onEvent({ level, event, fields }) }
   // In the test's own thread, a broker can neither be paused nor have a slow disk.
@@ -143,7 +143,7 @@ function runBroker(
   const started = startBroker(
     brokerConfig(withLateRetention(properties), () => undefined),
     faults.env,
-    { onRecovery, beforeLevels: levels => Promise.resolve(levels).then(beforeLevels), clusterReady: clusterReady.promise },
+    { onRecovery, clusterReady: clusterReady.promise },
     faults.requests,
   )
   let end!: (failure: string | undefined) => void

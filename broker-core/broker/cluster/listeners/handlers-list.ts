@@ -55,7 +55,6 @@ import type { TopicCreators } from '../topic-creation.ts'
 import { withTopicPropagation } from '../topic-propagation.ts'
 import type { BrokerPeers } from '../../peers/broker-peers.ts'
 import { readHostedNodes } from '../../peers/hosted-nodes.ts'
-import type { BeforeLevels } from '../../server/handlers/57-update-features.ts'
 import { controllerSecurityHandlers, forwardingSecurityHandlers, localSecurityHandlers } from './security-handlers.ts'
 import { type ClientHold, isOwnClient } from './client-hold.ts'
 
@@ -177,8 +176,6 @@ function alterConfigsHandlers(parts: HandlerParts): Handler[] {
 }
 
 interface ControllerHandlerParts extends Pick<HandlerParts, 'config' | 'env' | 'node' | 'security' | 'served'> {
-  /** Awaited before new feature levels are written to the metadata log. */
-  readonly beforeLevels?: BeforeLevels | undefined
   /** Returns this listener's dispatcher, which runs the requests that brokers have forwarded. */
   dispatch(): Dispatch
 }
@@ -192,7 +189,6 @@ export function controllerListenerHandlers(parts: ControllerHandlerParts): Handl
     ...controllerHandlers({
       controller,
       raft,
-      beforeLevels: parts.beforeLevels,
       dispatch: () => parts.dispatch(),
     }),
     describeConfigsHandler({ nodeId: config.nodeId, given: config.given, image }),

@@ -58,7 +58,6 @@ import { alterShareGroupOffsetsHandler } from '../../server/handlers/91-alter-sh
 import { deleteShareGroupOffsetsHandler } from '../../server/handlers/92-delete-share-group-offsets.ts'
 import { markerWriter } from '../../server/marker-writer.ts'
 import { coordinatorMetadata } from '../coordinator-metadata.ts'
-import type { BeforeLevels } from '../../server/handlers/57-update-features.ts'
 import type { ClientHold } from './client-hold.ts'
 
 interface DispatchParts {
@@ -68,8 +67,6 @@ interface DispatchParts {
   readonly loggers: BrokerLoggers
   /** This node's part in KRaft, including its current view of the cluster's metadata (the image). */
   readonly node: MetadataNode
-  /** A hook that is awaited before new feature levels are written. */
-  readonly beforeLevels: BeforeLevels | undefined
   /** The broker's replicas. */
   readonly data: DataPlane
   /** The sources of the broker's configs, both static and dynamic. */

@@ -22,7 +22,6 @@ import type { ConnectToPeer } from '../../peers/peer-connector.ts'
 import { type Shares, shareWiring } from '../share-wiring.ts'
 import { topicDefaults } from '../static-defaults.ts'
 import { topicCreation } from '../topic-creation.ts'
-import type { BeforeLevels } from '../../server/handlers/57-update-features.ts'
 import type { ClientHold } from './client-hold.ts'
 
 /** The dependencies that nearly all components of a broker have. */
@@ -46,8 +45,6 @@ interface OpenedParts {
   readonly node: MetadataNode
   readonly storage: OpenStorage
   readonly settings: CoordinatorSettings
-  /** A hook that is awaited before new feature levels are written. */
-  readonly beforeLevels: BeforeLevels | undefined
   /** Reports an unexpected error, which stops the broker. */
   bug(error: unknown): void
   storageFailed(error: StorageFailure): void
@@ -60,7 +57,7 @@ interface RequestHandling extends ListenerDispatches {
 }
 
 export function createRequestHandling(shared: SharedParts, opened: OpenedParts): RequestHandling {
-  const { beforeLevels, bug, node, settings, storage, storageFailed } = opened
+  const { bug, node, settings, storage, storageFailed } = opened
   const { config, env } = shared
   const topics = topicCreation({
     controller: node.channel,
@@ -100,7 +97,6 @@ export function createRequestHandling(shared: SharedParts, opened: OpenedParts):
   const dispatches = listenerDispatches({
     ...shared,
     loggers: env.logger,
-    beforeLevels,
     node,
     data,
     directories: storage.directories,

@@ -135,7 +135,7 @@ const socketNameBytes = 108
 /**
  * Returns the socket names to bind. Node 20 pads an abstract name with zeros, but Node 22 does not. So that the lock works between
  * processes on different Node versions, the padded name is always bound. On Node 22 and later, the unpadded name is bound too, because
- * that is the only name that older releases of this app use there.
+ * releases up to 0.2.0 may hold only that one, and two clusters in one directory would corrupt it.
  */
 function socketNames(name: string): string[] {
   const paddedName = name.padEnd(socketNameBytes, '\0')
