@@ -16,7 +16,6 @@ const auditedChange = z.object({
   undo: z.union([z.object({ id: z.string() }), z.object({ reason: z.string() })]),
 })
 
-/** Older releases ignore unknown fields, but skip an entry with an unknown outcome. */
 const entrySchema = z.object({
   atMs: z.number(),
   connection: z.string(),

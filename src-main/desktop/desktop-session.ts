@@ -1,4 +1,4 @@
-// What the desktop app restores at its next launch, besides the tabs. Older releases would drop these fields from `program.json`.
+// What the desktop app restores at its next launch, besides the tabs.
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'

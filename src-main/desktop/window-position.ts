@@ -61,7 +61,7 @@ const positionsMax = 50
 const recentPositionsMax = 8
 
 /**
- * The position of the main window (the first one of the default instance) is stored in `window`, which older releases also read.
+ * The position of the main window (the first one of the default instance) is stored in `window`.
  * All others are stored in `places`, oldest first. A window without a stored position cascades from another one, so as not to cover it.
  */
 export function openPositionStore(
