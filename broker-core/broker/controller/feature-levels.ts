@@ -22,7 +22,7 @@ export const metadataFeature = 'metadata.version'
 export const kraftFeature = 'kraft.version'
 export const elrFeature = 'eligible.leader.replicas.version'
 /** Level 1 has share groups (KIP-932), level 2 their dead-letter topics (KIP-1191). */
-export const shareFeature = 'share.version'
+const shareFeature = 'share.version'
 
 /**
  * The supported features (KIP-584, KIP-1022) with their ranges of levels. kraft.version is finalized by the quorum, in its own
