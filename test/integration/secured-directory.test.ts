@@ -71,10 +71,10 @@ it.each(['open', 'closed'] as const)(
   },
 )
 
-it('a plain directory keeps format 1', async () => {
+it('a plain directory of format 1 is not secured by getting format 2', async () => {
   const folder = sample('open')
   rmSync(join(folder, 'security'), { recursive: true })
-  expect(await opened(folder)).toEqual({ security: undefined, notices: [], format: 1 })
+  expect(await opened(folder)).toEqual({ security: undefined, notices: [], format: 2 })
 })
 
 it('has format 2 before anything is secured, and the next start completes the work', async () => {
