@@ -107,5 +107,5 @@ it('removes the throttles of version 0.4.0, and keeps previous values across a r
   open().write(overrides)
   expect(open().read()).toEqual(overrides)
   open().write([])
-  expect(readFileSync(path, 'utf8')).toBe('{}\n')
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ version: 2, overrides: [] })
 })

@@ -40,7 +40,16 @@ const group = (outcome: string, committedOffset: number | null) =>
   ({ outcome, committedOffset, events: [] }) as unknown as GroupHistory
 const row = (timestampMs: number) => ({ timestampMs }) as RecordRow
 const history = (some: Partial<RecordHistory>) =>
-  ({ asOfMs: 9_000, outcome: 'visible', position: { offset: 5 }, row: null, events: [], groups: [], ...some }) as RecordHistory
+  ({
+    asOfMs: 9_000,
+    outcome: 'visible',
+    position: { offset: 5 },
+    row: null,
+    events: [],
+    groups: [],
+    consumers: [],
+    ...some,
+  }) as RecordHistory
 
 it('draws only the times that are known', () => {
   expect(layOutHistory(history({ row: row(-1), events: [event('produced')] }))).toBeNull()
