@@ -35,8 +35,6 @@ export const observationIds = [
   'no-output',
   'consuming',
   'no-delay',
-  'no-redelivery',
-  'delivered-in-order',
 ] as const
 export type ObservationId = (typeof observationIds)[number]
 

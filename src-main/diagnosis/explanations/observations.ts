@@ -28,16 +28,13 @@ import {
 import { distinct, formatSeconds, joinSentences, stripBidiControls } from '../wording.ts'
 import { type ExplainedGroup, type ExplainedSubjects, type ExplanationRequest, listStableMembers } from './subjects.ts'
 
-/** Nothing that the brokers can see is a symptom for the other two, which remain only for `doctor --ignore`. */
-type ReportedId = Exclude<ObservationId, 'no-redelivery' | 'delivered-in-order'>
-
 interface ObservationKind {
   readonly questions: readonly EverydayQuestion[]
   /** The explanations that name its cause. */
   readonly explainedBy?: readonly string[]
 }
 
-const kinds: Readonly<Record<ReportedId, ObservationKind>> = {
+const kinds: Readonly<Record<ObservationId, ObservationKind>> = {
   'no-producer': { questions: ['nothing'] },
   'producers-unknown': { questions: ['nothing'] },
   'sent-nothing': { questions: ['nothing'] },
@@ -53,7 +50,7 @@ const kinds: Readonly<Record<ReportedId, ObservationKind>> = {
 }
 
 interface Statement {
-  readonly id: ReportedId
+  readonly id: ObservationId
   readonly sentence: string
   readonly client?: ObservedClient | undefined
   /** By default, only the client's library is known. */
@@ -204,7 +201,7 @@ const mayBeSilentProducer = (client: ObservedClient): boolean =>
   !/^(adminclient|consumer)-/.test(client.clientId) &&
   !isTool(client)
 
-function describeProducer(id: ReportedId, client: ObservedClient, sent: string): Statement {
+function describeProducer(id: ObservationId, client: ObservedClient, sent: string): Statement {
   const library = findSuspectLibrary(client)
   if (client.connections === 0) return { id, client, sentence: `${sent}, and has disconnected.` }
   // The open connections may belong to another process with the same id.
