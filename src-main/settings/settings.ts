@@ -1,6 +1,5 @@
 // The settings of the app: preferences, saved connections (profiles), and the addresses of Kafka Connect and AWS Glue. Several running
-// instances may share the files. The preference `window` holds the UI's own state as text values. The open tabs are part of `window`
-// for callers, but are stored in a separate file.
+// instances may share the files. The preference `window` holds the UI's own state as text values.
 import { unwatchFile, watchFile } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { connectSettings } from '../contract/calls/connect.ts'
@@ -18,7 +17,7 @@ import {
 } from './settings-files.ts'
 import { openServiceAddresses, type ServiceAddresses } from './service-addresses.ts'
 import { sharedValue, type SharedValue } from './shared-value.ts'
-import { isTabsKey, openStoredTabs } from './stored-tabs.ts'
+import { readStoredTabs } from './stored-tabs.ts'
 import type { Timers } from '../../broker-core/kafka/env/clock.ts'
 
 const windowBytesMax = 262_144
@@ -65,7 +64,7 @@ export function openSettings(
   })
   restoreRenamedSettings(path, settings, onProblem)
   if (needsMigration(path)) settings.change(current => current)
-  const tabs = openStoredTabs(join(dirname(path), 'tabs.json'), instanceKey, onProblem)
+  const tabs = readStoredTabs(join(dirname(path), 'tabs.json'), instanceKey, onProblem)
   const preferences = (): Preferences => {
     const { theme, density, timeZone, window, schemaFolder, registryPort } = settings.value
     // Older releases keep the local cluster's tabs in `window.tabs` of the settings file. They apply until `tabs.json` has newer ones.
@@ -75,20 +74,15 @@ export function openSettings(
       theme,
       density,
       timeZone,
-      window: { ...windowWithoutTabs, ...legacyTabs, ...tabs.read() },
+      window: { ...windowWithoutTabs, ...legacyTabs, ...tabs },
       schemaFolder,
       registryPort,
     }
   }
   return {
     preferences,
-    change({ window = {}, ...patch }) {
-      const entries = Object.entries(window)
-      const tabEntries = entries.filter(([key]) => isTabsKey(key))
-      const otherEntries = entries.filter(([key]) => !isTabsKey(key))
-      if (tabEntries.length > 0) tabs.write(Object.fromEntries(tabEntries))
-      if (otherEntries.length > 0 || Object.keys(patch).length > 0)
-        settings.change(before => applyPatch(before, { ...patch, window: Object.fromEntries(otherEntries) }))
+    change(patch) {
+      settings.change(before => applyPatch(before, patch))
       return preferences()
     },
     connectAddresses: openServiceAddresses(

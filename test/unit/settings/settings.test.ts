@@ -14,17 +14,17 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 describe('settings', () => {
   it('are kept across a restart, readable only by their owner', () => {
     const path = join(folder, 'settings.json')
-    openSettings(path, () => undefined).change({ theme: 'dark', timeZone: 'Europe/Berlin', window: { tabs: '[1]', gone: 'x' } })
+    openSettings(path, () => undefined).change({ theme: 'dark', timeZone: 'Europe/Berlin', window: { recent: '[1]', gone: 'x' } })
     const again = openSettings(path, () => undefined)
     expect(again.preferences()).toEqual({
       theme: 'dark',
       density: 'compact',
       timeZone: 'Europe/Berlin',
-      window: { tabs: '[1]', gone: 'x' },
+      window: { recent: '[1]', gone: 'x' },
       registryPort: null,
       schemaFolder: null,
     })
-    expect(again.change({ window: { gone: null } }).window).toEqual({ tabs: '[1]' })
+    expect(again.change({ window: { gone: null } }).window).toEqual({ recent: '[1]' })
     if (process.platform !== 'win32') expect(statSync(path).mode & 0o077).toBe(0)
   })
 

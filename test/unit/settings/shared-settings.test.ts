@@ -59,12 +59,18 @@ describe('settings that several processes have open', () => {
     const path = newPath()
     const [one, other] = [open(path), open(path, 'other clusters')]
     other.changeProfiles(all => [...all, profile('a')])
-    one.change({ theme: 'dark', window: { tabs: 'of one' } })
-    other.change({ density: 'comfortable', window: { tabs: 'of the other' } })
+    one.change({ theme: 'dark', window: { first: '1' } })
+    other.change({ density: 'comfortable', window: { second: '2' } })
     one.changeProfiles(all => [...all, profile('b')])
     const again = open(path)
     expect(idsOf(again.profiles())).toEqual(['a', 'b'])
-    expect(again.preferences()).toMatchObject({ theme: 'dark', density: 'comfortable', window: { tabs: 'of one' } })
+    expect(again.preferences()).toMatchObject({ theme: 'dark', density: 'comfortable', window: { first: '1', second: '2' } })
+  })
+
+  it('read only their own tabs from tabs.json', () => {
+    const path = newPath()
+    const programs = { 'other clusters': { tabs: 'of the other' } }
+    writeFileSync(join(dirname(path), 'tabs.json'), JSON.stringify({ version: 1, programs }))
     expect(open(path, 'other clusters').preferences().window).toEqual({ tabs: 'of the other' })
     expect(open(path, 'folder /x').preferences().window).toEqual({})
   })
