@@ -15,7 +15,7 @@ export const unknownLag: Lag = { kind: 'unknown' }
  */
 export const toLag = (records: number | null): Lag => (records === null || records < 0 ? unknownLag : { kind: 'exact', records })
 
-/** Returns the lag as a plain number, for sorting, charts and the numeric fields of earlier releases. Use `formatLag` to display a lag. */
+/** Returns the lag as a plain number, for sorting, charts and JSON output. Use `formatLag` to display a lag. */
 export const knownRecords = (lag: Lag): number | null => (lag.kind === 'unknown' ? null : lag.records)
 
 export const isLowerBound = (lag: Lag): boolean => lag.kind === 'at-least' || (lag.kind === 'estimated' && lag.isPartial === true)

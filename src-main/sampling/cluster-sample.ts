@@ -3,12 +3,10 @@
 import { type ClusterMetadata, noMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Failure } from '../contract/failure.ts'
 import { isConsumerProtocol, type Lag, sumLags, unknownLag } from '../contract/lag.ts'
-import type { RateSample, SamplingProgress } from '../contract/views/cluster.ts'
+import type { SamplingProgress } from '../contract/views/cluster.ts'
 import type { GroupLagTracker, GroupTotals } from './groups/group-lag.ts'
 import type { SampledGroup } from './polling/probe.ts'
 import type { TrackedGroup } from './groups/tracked-groups.ts'
-
-export type ConsumeRates = Required<Pick<RateSample, 'recordsOutPerSecond' | 'recordsReadPerSecond'>>
 
 export interface ListedSampledGroup extends SampledGroup {
   /** Increases with every change of the group, its lag or its members. */
@@ -18,7 +16,7 @@ export interface ListedSampledGroup extends SampledGroup {
   readonly standaloneCommitsMs?: readonly number[] | undefined
 }
 
-export interface ClusterSample extends ConsumeRates {
+export interface ClusterSample {
   /** The time of the last successful poll. It is 0 before the first, when at most `cluster` and the names of `groups` are known. */
   readonly asOfMs: number
   /** Why the last poll failed, or null. The other fields, except `lag` and the consume rates, are from the last successful poll. */
@@ -35,11 +33,10 @@ export interface ClusterSample extends ConsumeRates {
   /** The total of all groups. */
   readonly lag: Lag
   readonly recordsInPerSecond: number | null
+  readonly recordsReadPerSecond: number | null
   /** How complete and how old the figures are, in a cluster that is too large to be read in one poll. Otherwise null. */
   readonly progress: SamplingProgress | null
 }
-
-export const noConsumeRates: ConsumeRates = { recordsOutPerSecond: null, recordsReadPerSecond: null }
 
 export const emptySample: ClusterSample = {
   asOfMs: 0,
@@ -50,7 +47,7 @@ export const emptySample: ClusterSample = {
   groupsFailure: null,
   lag: unknownLag,
   recordsInPerSecond: null,
-  ...noConsumeRates,
+  recordsReadPerSecond: null,
   progress: null,
 }
 
@@ -71,19 +68,10 @@ function countsTowardsClusterLag(group: TrackedGroup): boolean {
   return hasCommittedOffsets || areOffsetsUnknown || hasConsumers
 }
 
-type GroupRates = Pick<GroupTotals, 'committedPerSecond' | 'topics' | 'topicRates'>
+type GroupRates = Pick<GroupTotals, 'topics' | 'topicRates'>
 
-/**
- * `recordsOutPerSecond` is the sum of all groups' commit rates. For `recordsReadPerSecond`, each topic counts once, with the mean of its
- * groups, so that it equals the produce rate while all groups keep up. For example, if two groups each commit 100 records/s in the same
- * topic, `recordsOutPerSecond` is 200 and `recordsReadPerSecond` is 100.
- */
-export function sumConsumeRates(groups: readonly GroupRates[]): ConsumeRates {
-  return {
-    recordsOutPerSecond: sumKnownRates(groups.map(it => it.committedPerSecond)),
-    recordsReadPerSecond: sumKnownRates(listMeanRatePerTopic(groups)),
-  }
-}
+/** Each topic counts once, with the mean commit rate of its groups, so that the sum equals the produce rate while all groups keep up. */
+export const sumReadRate = (groups: readonly GroupRates[]): number | null => sumKnownRates(listMeanRatePerTopic(groups))
 
 /** Returns null if none of the rates is known. */
 function sumKnownRates(rates: readonly (number | null)[]): number | null {

@@ -7,7 +7,7 @@ import { GroupListBuilder, type GroupName, type WatchedGroups } from './group-li
 import { SharedList, useSharedList } from './shared-list.ts'
 
 const sharedGroups = new SharedList({
-  open: (connection, signal) => bridge.stream('groups.watch', { connection, onlyChanges: true }, signal),
+  open: (connection, signal) => bridge.stream('groups.watch', { connection }, signal),
   createBuilder: () => new GroupListBuilder(),
 })
 

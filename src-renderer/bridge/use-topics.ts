@@ -5,7 +5,7 @@ import { SharedList, useSharedList } from './shared-list.ts'
 import { topicListBuilder, type WatchedTopics } from './topic-list.ts'
 
 const sharedTopics = new SharedList({
-  open: (connection, signal) => bridge.stream('topics.watch', { connection, onlyChanges: true }, signal),
+  open: (connection, signal) => bridge.stream('topics.watch', { connection }, signal),
   createBuilder: topicListBuilder,
 })
 

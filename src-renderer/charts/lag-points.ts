@@ -62,7 +62,7 @@ function findValueAt(points: readonly ChartPoint[], atMs: number): number | null
   return next.atMs === atMs ? next.value : (points[index - 1]?.value ?? null)
 }
 
-const unusedFields = { totalLag: null, lagMs: null, committedPerSecond: null, appendedPerSecond: null, lags: [] }
+const unusedFields = { lagMs: null, committedPerSecond: null, appendedPerSecond: null, lags: [] }
 
 function toHistory(points: readonly ChartPoint[]): LagHistory {
   const samples: LagSample[] = []

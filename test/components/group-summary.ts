@@ -9,7 +9,6 @@ export const groupSummary: GroupSummary = {
   coordinatorId: 1,
   topics: ['parcels'],
   lag: { kind: 'unknown' },
-  totalLag: null,
   worstLag: null,
   lagGrowthPerSecond: null,
   lagMs: null,

@@ -22,7 +22,7 @@ import { renderComponent } from './harness/render.tsx'
 const connection = foreignConnection.id
 const stream = 'groups.watchPastLag'
 const always = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }
-const unknowns = { totalLag: null, lagMs: null, committedPerSecond: null, appendedPerSecond: null, lags: [] }
+const unknowns = { lagMs: null, committedPerSecond: null, appendedPerSecond: null, lags: [] }
 
 function toPast(minutesAgo: readonly number[], rest: Partial<PastLag> = {}): PastLag {
   const samples = minutesAgo.map(minutes => ({ ...unknowns, atMs: Date.now() - minutes * 60_000, lag: toLag(1) }))

@@ -22,8 +22,8 @@ const renderPartitions = () =>
     'topics.reassignments': [[]],
     'topics.planReassignment': ({ replicationFactor }) => {
       const moved = replicationFactor === 3 ? [0, 1] : []
-      const moves = moved.map(partition => ({ topic: 'orders', partition, from: [1, 2], to: [1, 2, 3], bytesToMove: 0 }))
-      return { moves, bytesToMove: 0, unchanged: 2 - moves.length }
+      const moves = moved.map(partition => ({ topic: 'orders', partition, from: [1, 2], to: [1, 2, 3] }))
+      return { moves, unchanged: 2 - moves.length }
     },
   })
 

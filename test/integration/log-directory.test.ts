@@ -32,6 +32,7 @@ import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/app/workbench-in-process.ts'
 import { fillTopic, recordCount } from '../helpers/app/workbench-walk.ts'
 import { readTopics } from '../helpers/app/watched-lists.ts'
+import { isFailedRead } from '../../src-main/contract/coverage.ts'
 
 const firstMs = 1_700_000_000_000
 const topic = 'walk-directory'
@@ -224,7 +225,7 @@ async function allRows({ call, connection }: WorkbenchInProcess, kind: 'newest' 
   const rows: RecordRow[] = []
   for (let from = anchor; ; ) {
     const page = await call('records.page', { session, from, direction, count: 300 })
-    expect(page.missing).toEqual([])
+    expect(page.coverage.gaps.filter(isFailedRead)).toEqual([])
     rows.push(...page.rows)
     if (kind === 'newest' ? page.atStart : page.atEnd) return rows
     from = kind === 'newest' ? page.start : page.end

@@ -9,7 +9,6 @@ import type { PartitionProgress } from '../../sampling/progress/progress.ts'
 import type { Committed } from '../../sampling/polling/probe.ts'
 import {
   combineTimeLags,
-  knownRecords,
   pickTimeLag,
   secondsToCatchUp,
   sumLags,
@@ -75,7 +74,7 @@ function countLag(resumeOffset: number, { commit, endOffset }: PartitionState): 
 
 type GroupTotals = Pick<
   GroupSummary,
-  'uncommittedPartitions' | keyof TimeLag | 'secondsToCatchUp' | 'pastEnd' | 'removed' | 'lag' | 'totalLag' | 'worstLag'
+  'uncommittedPartitions' | keyof TimeLag | 'secondsToCatchUp' | 'pastEnd' | 'removed' | 'lag' | 'worstLag'
 >
 
 /** Returns the fields of a group's summary that follow from the rows of its partitions. */
@@ -92,7 +91,6 @@ export function sumUpGroupPartitions(partitions: readonly GroupPartition[], lagG
     pastEnd: summarizePastEnd(partitionsWithKnownLag.map(it => ({ ...it, recordsPastEnd: countOffsetsPastEnd(it) }))),
     removed: countRemovedRecords(partitionsWithKnownLag),
     lag,
-    totalLag: knownRecords(lag),
     worstLag: findWorstLag(partitionsWithKnownLag),
   }
 }

@@ -20,7 +20,7 @@ import {
 } from '../../sampling/polling/probe.ts'
 import { alterConfigs, type ConfigChange, type ConfigValue, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ChangeOf } from '../../contract/calls/changes.ts'
-import { knownRecords, pickTimeLag, unknownLag } from '../../contract/lag.ts'
+import { pickTimeLag, unknownLag } from '../../contract/lag.ts'
 import { addTimeLag, sumUpGroupPartitions, toGroupPartition } from './group-partitions.ts'
 import { fetchStartAndEndOffsets } from './start-and-end-offsets.ts'
 
@@ -71,7 +71,6 @@ export function summarizeGroup(
     coordinatorId: group.coordinatorId,
     topics: group.topics,
     lag: totalLag,
-    totalLag: knownRecords(totalLag),
     ...(uncommittedCount > 0 && { uncommittedPartitions: uncommittedCount }),
     worstLag:
       worstPartition === undefined

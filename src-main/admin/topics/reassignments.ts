@@ -12,7 +12,7 @@ import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { pauseUnlessAborted } from '../../base/scheduling/time.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { ReassignmentMove, ReassignmentPlan, ReassignmentView, NamedOutcome } from '../../contract/views/topics.ts'
+import type { ReassignmentPlan, ReassignmentView, NamedOutcome } from '../../contract/views/topics.ts'
 import { badInput } from '../../base/failures.ts'
 import { namedOutcome } from './change-topics.ts'
 import { balanceReplicas } from './reassignment-plan.ts'
@@ -27,10 +27,9 @@ export async function planReassignment(
   signal: AbortSignal,
 ): Promise<ReassignmentPlan> {
   const metadata = await client.refresh(null, { signal })
-  const [topics, cluster, findSize] = await Promise.all([
+  const [topics, cluster] = await Promise.all([
     Promise.all(request.topics.map(name => client.topic(name, { signal }))),
     describeCluster(client, { signal }),
-    fetchReplicaSizes(client, request.topics, signal),
   ])
   const liveBrokers = cluster.brokers.filter(broker => !broker.isFenced).map(({ nodeId, rack }) => ({ brokerId: nodeId, rack }))
   const brokers = liveBrokers.filter(broker => request.brokers === null || request.brokers.includes(broker.brokerId))
@@ -42,21 +41,23 @@ export async function planReassignment(
   // The metadata lists both the old and the new replicas of a moving partition, so its target counts instead.
   const targets = new Map(running.map(it => [`${it.topic} ${it.partition}`, it.to]))
   const listPartitions = ({ name, partitions }: TopicMetadata) =>
-    partitions.map(({ partition, leaderId, replicas }) => ({
+    partitions.map(({ partition, replicas }) => ({
       topic: name,
       partition,
-      leaderId,
       replicas: targets.get(`${name} ${partition}`) ?? replicas,
     }))
   const requestedNames = new Set(request.topics)
   const planned = topics.flatMap(listPartitions)
   const others = [...metadata.topics.values()].filter(it => !requestedNames.has(it.name)).flatMap(listPartitions)
   const newReplicaLists = balanceOrReject(planned, brokers, request.replicationFactor, others)
-  const allMoves = planned.map((it, index) => planMove(it, newReplicaLists[index] as number[], findSize))
+  const allMoves = planned.map(({ topic, partition, replicas }, index) => ({
+    topic,
+    partition,
+    from: replicas,
+    to: newReplicaLists[index] as number[],
+  }))
   const moves = allMoves.filter(move => move.from.join() !== move.to.join())
-  const moveSizes = moves.map(move => move.bytesToMove)
-  const bytesToMove = sumIfAllKnown(moveSizes)
-  return { moves, bytesToMove, unchanged: allMoves.length - moves.length }
+  return { moves, unchanged: allMoves.length - moves.length }
 }
 
 /** Lists the running reassignments with their original and target replicas, in a stable order. */
@@ -100,23 +101,6 @@ export async function fetchReplicaSizes(
   for (const { brokerId, replicas } of directories)
     for (const it of replicas) sizes.set(`${it.topic} ${it.partition} ${brokerId}`, it.sizeBytes)
   return (topic, partition, brokerId) => sizes.get(`${topic} ${partition} ${brokerId}`) ?? null
-}
-
-function planMove(
-  current: { topic: string; partition: number; leaderId: number; replicas: readonly number[] },
-  to: readonly number[],
-  findSize: ReplicaSizes,
-): ReassignmentMove {
-  const size = findSize(current.topic, current.partition, current.leaderId)
-  const addedCount = to.filter(brokerId => !current.replicas.includes(brokerId)).length
-  const copiedBytes = size === null ? null : size * addedCount
-  return {
-    topic: current.topic,
-    partition: current.partition,
-    from: current.replicas,
-    to,
-    bytesToMove: addedCount === 0 ? 0 : copiedBytes,
-  }
 }
 
 /**

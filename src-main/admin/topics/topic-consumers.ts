@@ -124,7 +124,7 @@ export async function listTopicConsumers(
       lag,
       lagMs,
     }))
-    consumers.push({ ...totals, totalLag: knownRecords(row.lag), partitions })
+    consumers.push({ ...totals, partitions })
     await pauseIfDue()
   }
   return consumers
@@ -140,15 +140,15 @@ function freezeSamples(consumersSample: ConsumersSample): ConsumersSample {
   return { ...consumersSample, lagTracker: group => frozenTrackers.get(group) }
 }
 
-/** Returns a group's lag on one topic. `total` says whether it is exact, and `lag` is just the number of records. */
+/** Returns a group's lag on one topic. */
 export function toGroupLagOnTopic(
   group: string,
   topic: string,
   groupSample: GroupLag,
   consumersSample: ConsumersSample,
 ): GroupLagOnTopic {
-  const { lag: totalLag, ...timeLag } = sumTopicLag(topic, groupSample.lags.listTopic(topic), groupSample)
-  return { group, total: totalLag, lag: knownRecords(totalLag), ...timeLag, ...findSampleTime(groupSample, consumersSample) }
+  const { lag: total, ...timeLag } = sumTopicLag(topic, groupSample.lags.listTopic(topic), groupSample)
+  return { group, total, ...timeLag, ...findSampleTime(groupSample, consumersSample) }
 }
 
 /** The progress of one group on one topic. */

@@ -1,3 +1,4 @@
+import { knownRecords } from '../../contract/lag.ts'
 import type { TopicLag, GroupLagOnTopic } from '../../contract/views/topics.ts'
 import type { GroupLag } from '../../sampling/groups/group-lag.ts'
 import { type ConsumersSample, toGroupLagOnTopic } from './topic-consumers.ts'
@@ -66,19 +67,12 @@ export class TopicLagIndex {
         removed.push(topic)
         continue
       }
-      const topConsumers = groupLags.sort(byLag).slice(0, topConsumersMax)
-      const worstConsumer = topConsumers.find(({ lag }) => lag !== null)
-      changed.push({
-        topic,
-        groupCount: groupLags.length,
-        worstLag: worstConsumer?.lag ?? null,
-        worstGroup: worstConsumer?.group ?? null,
-        readers: topConsumers,
-      })
+      changed.push({ topic, groupCount: groupLags.length, readers: groupLags.sort(byLag).slice(0, topConsumersMax) })
     }
     return { changed, removed }
   }
 }
 
 /** Sorts the highest lag first and an unknown lag last, and equal lags by group id. */
-const byLag = (a: GroupLagOnTopic, b: GroupLagOnTopic): number => (b.lag ?? -1) - (a.lag ?? -1) || (a.group < b.group ? -1 : 1)
+const byLag = (a: GroupLagOnTopic, b: GroupLagOnTopic): number =>
+  (knownRecords(b.total) ?? -1) - (knownRecords(a.total) ?? -1) || (a.group < b.group ? -1 : 1)

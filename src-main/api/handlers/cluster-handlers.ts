@@ -91,10 +91,8 @@ function topicHandlers({ clusters, monitors, nowMs }: Workbench): Omit<HandlersO
   return {
     'topics.names': async ({ connection }, { signal }) => await fetchTopicNames(clusters.client(connection), signal),
     'topics.metadata': ({ connection }, { signal }) => fetchTopicReplication(clusters.client(connection), signal),
-    'topics.watch'({ connection, onlyChanges }, { signal }) {
-      const parts = watchUntilClosed(monitors.of(connection), signal, watchTopics)
-      return onlyChanges === true ? skipUnchanged(parts, isListUnchanged) : parts
-    },
+    'topics.watch': ({ connection }, { signal }) =>
+      skipUnchanged(watchUntilClosed(monitors.of(connection), signal, watchTopics), isListUnchanged),
     'topics.planLayout': (request, { signal }) => planLayout(clusters.client(request.connection), request, signal),
     'topics.detail'({ connection, topic }, { signal }) {
       // Unlike `monitors.of`, this does not start a monitor if the connection has none.

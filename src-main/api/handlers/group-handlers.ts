@@ -20,7 +20,6 @@ import { watchGroups } from '../../monitoring/group-list.ts'
 import { describeLargeGroup } from '../../monitoring/large-group.ts'
 import { waitForFirstSample } from '../../sampling/groups/first-sample.ts'
 import { loadPastOffsets } from '../../sampling/past-lag/commits/commit-log.ts'
-import { checkStandaloneCommits } from '../../monitoring/standalone-commits.ts'
 import { watchRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { findOfflineCoordinators } from '../../sampling/groups/offline-coordinators.ts'
@@ -45,9 +44,9 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
         ...(metadata && { offlineCoordinators: [...findOfflineCoordinators(metadata)] }),
       }
     },
-    'groups.watch'({ connection, onlyChanges }, { signal }) {
+    'groups.watch'({ connection }, { signal }) {
       const parts = watchGroups({ monitor: monitors.of(connection), findings: getDiagnoses(workbench)(connection) }, signal)
-      return onlyChanges === true ? skipUnchanged(parts, isListUnchanged) : parts
+      return skipUnchanged(parts, isListUnchanged)
     },
     async 'groups.detail'(request, { signal }) {
       if (request.skipsSampler === true) {
@@ -67,10 +66,9 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
     'groups.planReset': (request, { signal }) => previewReset(workbench, request, signal),
     'groups.rebalances': ({ connection, group }, { signal }) =>
       watchRebalances(monitors.of(connection).sampler, timelines.of(connection), group, signal),
-    'groups.lag'({ connection, group, isAbridged }, { signal }) {
+    'groups.lag'({ connection, group }, { signal }) {
       const { sampler } = monitors.of(connection)
-      const items = sampler.lag(group, signal)
-      return isAbridged === true ? abridgeLagItems(items, () => sampler.group(group)?.history) : items
+      return abridgeLagItems(sampler.lag(group, signal), () => sampler.group(group)?.history)
     },
   }
 }
@@ -82,14 +80,11 @@ async function previewReset(
 ): Promise<ResetPlan> {
   const { connection, group } = request
   const monitor = monitors.of(connection)
-  const plan = await planReset(monitor.client, request, {
+  return await planReset(monitor.client, request, {
     nowMs,
     signal,
     readPastOffsets: (atMs, bytesMax) => loadPastOffsets(monitor, atMs, { group, bytesMax, signal }),
   })
-  const committed = plan.rows.filter(it => it.from !== null)
-  const overwriting = plan.blocked === null ? await checkStandaloneCommits(monitor, group, committed, signal) : undefined
-  return overwriting === undefined ? plan : { ...plan, overwriteWarning: overwriting.text }
 }
 
 /** A topology's rates are averaged over a period that depends on the commit interval. This value selects the default period. */

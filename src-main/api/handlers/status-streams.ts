@@ -1,7 +1,6 @@
 // The streams behind a cluster's status and its throughput chart. They send no requests: the connection's sampler polls the cluster in the
 // background, and `read(signal)` yields its results until the signal aborts.
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
-import { knownRecords } from '../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { computeClusterHealth } from '../../admin/cluster/overview.ts'
 import { countReplicas } from '../../sampling/topics/replica-counts.ts'
@@ -32,11 +31,9 @@ export async function* watchClusterStatus(
       health: computeClusterHealth(cluster.topics, monitor.topicDetails),
       controllerId: sample.controllerId,
       recordsInPerSecond: sample.recordsInPerSecond,
-      recordsOutPerSecond: sample.recordsOutPerSecond,
       recordsReadPerSecond: sample.recordsReadPerSecond,
       ...(progress !== null && { progress }),
       lag: sample.lag,
-      lagTotal: knownRecords(sample.lag),
       memoryBytes: memoryBytes(),
     }
   }

@@ -11,7 +11,7 @@ import type {
   SampleShopView,
 } from '../views/cluster.ts'
 import { shownNamesMax } from '../limits.ts'
-import { call, onConnection, onGroup, stream, watchRequest } from './common.ts'
+import { call, onConnection, onGroup, stream } from './common.ts'
 
 const shownNames = z.array(onGroup.shape.group).max(shownNamesMax).default([])
 
@@ -22,7 +22,8 @@ export const clusterCalls = {
   'cluster.features': call<ClusterFeatures>()(onConnection, { writes: false }),
   /** Sample code and configuration for connecting clients to this cluster. */
   'cluster.snippets': call<readonly ClientSnippet[]>()(onConnection, { writes: false }),
-  'cluster.status': stream<ClusterStatus>()(watchRequest, { writes: false }),
+  /** An item after each poll. `onlyChanges` leaves out those that differ from the previous one only in their time. */
+  'cluster.status': stream<ClusterStatus>()(onConnection.extend({ onlyChanges: z.boolean().optional() }), { writes: false }),
   /** Tells the app which groups and topics are on screen. In a large cluster, their metrics are polled first for the next 12 s. */
   'cluster.show': call<null>()(onConnection.extend({ groups: shownNames, topics: shownNames }), { writes: false }),
   /** Reports throttling by a quota, or null if there is none. It is not part of the status, because throttling can delay that too. */

@@ -44,9 +44,6 @@ interface Policy<Input> {
   readonly transports?: readonly Transport[]
 }
 
-/** For a stream with an item after each poll. `onlyChanges` leaves out the items that differ from the previous one only in their time. */
-export const watchRequest = onConnection.extend({ onlyChanges: z.boolean().optional() })
-
 export interface Operation<In extends z.ZodType = z.ZodType> extends Policy<never> {
   readonly kind: 'call' | 'stream'
   readonly input: In

@@ -16,18 +16,7 @@ import type { InFlight } from '../views/in-flight.ts'
 import type { PastLag, WaitingRecords } from '../views/past-lag.ts'
 import type { ResetPlan } from '../views/resets.ts'
 import type { StreamsTopology } from '../views/topology.ts'
-import {
-  call,
-  offset,
-  onAbridgedGroup,
-  onConnection,
-  onGroup,
-  partition,
-  stream,
-  timestampMs,
-  topicName,
-  watchRequest,
-} from './common.ts'
+import { call, offset, onAbridgedGroup, onConnection, onGroup, partition, stream, timestampMs, topicName } from './common.ts'
 
 /** Without times, this returns the last 15 minutes. Otherwise it returns the history on disk, reduced to 2,000 samples. */
 const lagHistoryRequest = onGroup.extend({
@@ -48,9 +37,6 @@ const pastLagRequest = onGroup.extend({
   toMs: timestampMs,
   bytesMax: z.number().min(0).nullable().default(null),
 })
-
-/** With `isAccount`, stalls, skips, commits and events also cover the periods that were sampled. */
-const watchPastLagRequest = pastLagRequest.extend({ isAccount: z.boolean().optional() })
 
 /** Where a reset moves the offsets to. */
 const target = z.discriminatedUnion('kind', [
@@ -95,7 +81,7 @@ export const groupsCalls = {
   /** Unlike `groups.watch`, this lists the groups now, and without their lag. */
   'groups.states': call<GroupStates>()(statesRequest, { writes: false, transports: ['cli', 'mcp'] }),
   /** The first items have all groups, and later ones the changes. Groups are only diagnosed while `findings.watch` is open. */
-  'groups.watch': stream<GroupListPart>()(watchRequest, { writes: false }),
+  'groups.watch': stream<GroupListPart>()(onConnection, { writes: false }),
   'groups.detail': call<GroupDetail>()(detailRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** The in-flight records of a share group. Null except on the local cluster, whose brokers report them. */
   'groups.inFlight': call<InFlight | null>()(onGroup, { writes: false }),
@@ -104,7 +90,7 @@ export const groupsCalls = {
   'groups.settings': call<readonly GroupSetting[]>()(onGroup, { writes: false }),
   'groups.lagHistory': call<LagHistory>()(lagHistoryRequest, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** Rebuilds the periods that were not sampled, newest first. Each item replaces the previous one, and the last has `isDone`. */
-  'groups.watchPastLag': stream<PastLag>()(watchPastLagRequest, { writes: false }),
+  'groups.watchPastLag': stream<PastLag>()(pastLagRequest, { writes: false }),
   /** A group's account of a range, with both its sampled and its rebuilt lag. */
   'groups.account': call<Omit<PastLag, 'isDone'>>()(pastLagRequest, { writes: false, transports: ['cli', 'mcp'] }),
   /** The account from the group's commits alone, which starts no sampling. */
@@ -115,7 +101,8 @@ export const groupsCalls = {
   /** The lag of the consumers that never commit. Empty except on the local cluster, whose brokers report fetch positions. */
   'groups.fetchLags': call<readonly FetchLag[]>()(onConnection, { writes: false, transports: ['ui', 'cli'] }),
   'groups.planReset': call<ResetPlan>()(planResetRequest, { writes: false, transports: ['ui', 'mcp'] }),
-  'groups.lag': stream<LagItem>()(onAbridgedGroup, { writes: false }),
+  /** Of a very large group, it covers only the partitions with the highest lag. */
+  'groups.lag': stream<LagItem>()(onGroup, { writes: false }),
   /** The first item has the group's latest rebalances, and each later item one new rebalance. */
   'groups.rebalances': stream<readonly RebalanceEvent[]>()(onGroup, { writes: false, transports: ['ui', 'mcp'] }),
 } as const

@@ -28,13 +28,11 @@ const readKeys = onTopic.extend({
   at: moment.default({ kind: 'now' }),
   /** An earlier moment to compare with. */
   since: moment.nullable().default(null),
-  /** Keeps only keys whose newest record matches. */
-  filter: filter.nullable().default(null),
   /**
-   * Only for a filter that tests nothing but the key. Keys that don't match are then neither stored nor counted, so matching keys are
-   * found even in a topic with more keys than a table can hold.
+   * Keeps only keys whose newest record matches. If it tests nothing but the key, other keys are neither stored nor counted, so matching
+   * keys are found even in a topic with more keys than a table can hold.
    */
-  skipsOtherKeys: z.boolean().optional(),
+  filter: filter.nullable().default(null),
 })
 
 /**

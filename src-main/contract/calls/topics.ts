@@ -17,18 +17,7 @@ import type {
   TopicListPart,
   TopicReplication,
 } from '../views/topics.ts'
-import {
-  brokerId,
-  call,
-  configValues,
-  connection,
-  onConnection,
-  onTopic,
-  stream,
-  throttle,
-  topicName,
-  watchRequest,
-} from './common.ts'
+import { brokerId, call, configValues, connection, onConnection, onTopic, stream, throttle, topicName } from './common.ts'
 
 const createTopic = onTopic.extend({
   /** Null means the broker's default. */
@@ -104,7 +93,7 @@ export const topicsCalls = {
   /** The names of all topics, including internal ones. */
   'topics.names': call<readonly string[]>()(onConnection, { writes: false, transports: ['cli'] }),
   /** All topics, including internal ones, in parts of at most 500: first the current list, then changes. */
-  'topics.watch': stream<TopicListPart>()(watchRequest, { writes: false }),
+  'topics.watch': stream<TopicListPart>()(onConnection, { writes: false }),
   /** The groups and highest lag of all topics, followed by the changes. Sends no requests to the cluster. */
   'topics.watchLags': stream<TopicLagsPart>()(onConnection, { writes: false }),
   'topics.consumers': call<TopicConsumers>()(onTopic, { writes: false }),

@@ -20,8 +20,6 @@ export interface TopicUse {
   readonly perSecond: number | null
   /** The total lag in the topic. Null unless the application is a group with committed offsets for it. */
   readonly total: Lag | null
-  /** @deprecated Use `total`. This number does not say whether the lag is exact or only a lower bound. */
-  readonly lag: number | null
   /** When an idle producer last produced; null for all others. */
   readonly idleSinceMs: number | null
 }

@@ -124,16 +124,9 @@ export interface ClusterStatus {
   readonly controllerId: number
   /** Computed from log end offsets. */
   readonly recordsInPerSecond: number | null
-  /** The consume rate, summed over all groups. It is computed from committed offsets, because the protocol reports no such rate. */
-  readonly recordsOutPerSecond: number | null
-  /**
-   * The consume rate with each topic counted once. If two groups each consume 100 records/s of one topic, this is 100,
-   * while `recordsOutPerSecond` is 200.
-   */
+  /** Computed from committed offsets, with each topic counted once: if two groups each consume 100 records/s of one topic, it is 100. */
   readonly recordsReadPerSecond?: number | null
   readonly lag: Lag
-  /** @deprecated Does not tell a lower bound from an exact lag. */
-  readonly lagTotal: number | null
   /** Absent if each poll reads the whole cluster. */
   readonly progress?: SamplingProgress
   /** The app's resident memory. */
@@ -150,14 +143,10 @@ export interface QuotaWait {
 export interface RateSample {
   readonly atMs: number
   readonly brokers: readonly BrokerRate[]
-  /** Computed from the committed offsets of all groups; null while unknown. */
-  readonly recordsOutPerSecond?: number | null
   /** The consume rate with each topic counted once, at the mean rate of its groups. */
   readonly recordsReadPerSecond?: number | null
   /** The total of all groups. */
   readonly lag: Lag
-  /** @deprecated Does not tell a lower bound from an exact lag. */
-  readonly lagTotal?: number | null
 }
 
 export interface BrokerRate {

@@ -16,8 +16,6 @@ export interface GroupSummary extends TimeLag {
   readonly coordinatorId: number | null
   readonly topics: readonly string[]
   readonly lag: Lag
-  /** @deprecated Use `lag`, which also says whether the number is exact or only a lower bound. */
-  readonly totalLag: number | null
   /** The number of partitions of its topics that have records but no committed offset. Absent if there are none. */
   readonly uncommittedPartitions?: number
   /** The partition with the highest lag. */
@@ -164,8 +162,6 @@ export interface GroupSetting {
 export interface LagSample extends TimeLag {
   readonly atMs: number
   readonly lag: Lag
-  /** @deprecated Use `lag`, which also says whether the number is exact or only a lower bound. */
-  readonly totalLag: number | null
   readonly committedPerSecond: number | null
   /** The produce rate of the group's partitions. */
   readonly appendedPerSecond: number | null

@@ -205,13 +205,8 @@ export interface RecordPage {
   readonly atEnd: boolean
   /** The current end offsets, in the order of the session's partitions. */
   readonly endOffsets: PageBoundary
-  /** Descriptions of the partitions that could not be read. */
-  readonly missing: readonly string[]
   /** The records that are left out or could not be decoded, and why. */
   readonly coverage: Coverage
-  /** The number of partitions that have records but did not get a row on this page. The next page in this direction starts with them. */
-  readonly partitionsToCome?: number
-  readonly scannedRecords: number
   readonly tookMs: number
 }
 

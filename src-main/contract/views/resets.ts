@@ -5,8 +5,6 @@ export interface ResetPlan {
   readonly rows: readonly ResetRow[]
   /** Why it cannot be applied now, for example because the group has members. */
   readonly blocked: string | null
-  /** Set if a consumer outside the group may overwrite the new offsets: the evidence, and what to do. */
-  readonly overwriteWarning?: string
   /** Only for `committed-at`, if partitions keep their offsets because those of that time are unknown: how many, and why. */
   readonly warning?: string
   /** The estimated download that could find the unknown offsets, if the connection's budget did not suffice. */

@@ -84,8 +84,6 @@ export interface TimelineLag {
   readonly samples: readonly {
     readonly atMs: number
     readonly lag: Lag
-    /** @deprecated Does not tell a lower bound from an exact lag. */
-    readonly totalLag: number | null
     /** Set after a gap: nothing is known between this time and `atMs`. A long interval alone is not a gap. */
     readonly gapSinceMs?: number
   }[]

@@ -10,14 +10,11 @@ export interface ReassignmentMove {
   readonly partition: number
   readonly from: readonly number[]
   readonly to: readonly number[]
-  /** The number of bytes to copy; null if sizes are unknown. */
-  readonly bytesToMove: number | null
 }
 
 export interface ReassignmentPlan {
   /** Only partitions that change. */
   readonly moves: readonly ReassignmentMove[]
-  readonly bytesToMove: number | null
   /** The number of partitions that keep their replicas. */
   readonly unchanged: number
 }
@@ -180,7 +177,7 @@ export interface CheckedConsumers extends MissingGroups {
 }
 
 /** A `TopicConsumer` without its partitions, for a topic that thousands of groups may consume. */
-export interface ConsumerRow extends Omit<TopicConsumer, 'partitions' | 'totalLag'> {
+export interface ConsumerRow extends Omit<TopicConsumer, 'partitions'> {
   readonly partitionCount: number
   /** The partition with the highest lag. */
   readonly worstPartition: number | null
@@ -199,8 +196,6 @@ export interface TopicConsumer extends TimeLag {
   readonly type: string
   /** For the partitions of this topic only. */
   readonly lag: Lag
-  /** @deprecated Does not show whether the lag is exact or only a lower bound. */
-  readonly totalLag: number | null
   /** The highest lag of a single partition. */
   readonly worstLag: number | null
   /** When the group's offsets were last polled. Only set in a large cluster. */
@@ -218,9 +213,6 @@ export interface TopicConsumer extends TimeLag {
 export interface TopicLag {
   readonly topic: string
   readonly groupCount: number
-  /** The highest total lag of a group on this topic. */
-  readonly worstLag: number | null
-  readonly worstGroup: string | null
   /** The three groups with the highest lag, highest first. */
   readonly readers: readonly GroupLagOnTopic[]
 }
@@ -234,8 +226,6 @@ export interface GroupLagOnTopic extends TimeLag {
   readonly group: string
   /** Its total lag on this topic. */
   readonly total: Lag
-  /** @deprecated Does not show whether the lag is exact or only a lower bound. */
-  readonly lag: number | null
   /** When the group's offsets were last polled. Only set in a large cluster. */
   readonly asOfMs?: number
 }

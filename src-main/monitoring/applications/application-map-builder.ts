@@ -3,12 +3,11 @@
 // Example: `getOrAddUse(getOrAddGroup('billing'), 'reads', 'orders')` returns the edge for "billing consumes orders". The caller then sets
 // its rate and its lag.
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
-import { knownRecords } from '../../contract/lag.ts'
 import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
 import { clientName } from '../../diagnosis/libraries.ts'
 
 /** A use that is still being filled in. Its lag is in `total`, from which `build` derives the deprecated number `lag`. */
-export type MutableTopicUse = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
+export type MutableTopicUse = { -readonly [Name in keyof TopicUse]: TopicUse[Name] }
 type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 
 export class ApplicationMapBuilder {
@@ -39,9 +38,7 @@ export class ApplicationMapBuilder {
 
   /** Returns the uses of the topics that were passed to the constructor, and the applications of those uses. */
   build(): Pick<ApplicationMap, 'applications' | 'uses'> {
-    const uses = sortByKey(this.#uses)
-      .filter(use => this.#topics.has(use.topic))
-      .map(use => ({ ...use, lag: use.total && knownRecords(use.total) }))
+    const uses = sortByKey(this.#uses).filter(use => this.#topics.has(use.topic))
     const usedApplicationIds = new Set(uses.map(use => use.application))
     const applications = sortByKey(this.#applications).filter(it => usedApplicationIds.has(it.id))
     return { applications: applications.map(it => ({ ...it, clients: [...it.clients].sort() })), uses }

@@ -22,18 +22,12 @@ export interface KeyFilter {
   findMatches(chunk: FetchedChunk): Promise<ReadonlySet<number>>
 }
 
-interface KeyFilterOptions {
-  readonly isolation: Isolation
-  /** Allows skipping keys for a `query` filter, which is the text from the search box. Other kinds of filter always allow it. */
-  readonly skipsOtherKeys?: boolean | undefined
-}
-
 /** Throws BAD_INPUT for an invalid filter. */
 export function createKeyFilter(
   filter: Filter,
   decoding: Decoding,
   { env }: KafkaClient,
-  { isolation, skipsOtherKeys }: KeyFilterOptions,
+  { isolation }: { readonly isolation: Isolation },
 ): KeyFilter {
   // Only the offsets of matches are needed, so neither their keys nor their values are decoded.
   const partsToDecode = [] as const
@@ -41,9 +35,8 @@ export function createKeyFilter(
   // The search is only given the chunks that the scan has fetched, so its own range excludes nothing.
   const range = { start: { kind: 'oldest' }, untilMs: null, isolation } as const
   const search = new RecordSearch({ filter: counting, range, clock: env.clock, compression: env.compression })
-  const isSkippingAllowed = filter.kind !== 'query' || skipsOtherKeys === true
   return {
-    canSkipOtherKeys: testsOnlyKey(filter) && isSkippingAllowed,
+    canSkipOtherKeys: testsOnlyKey(filter),
     counting,
     async findMatches(chunk) {
       const offsets = new Set<number>()

@@ -31,7 +31,7 @@ export interface PageRequest {
 const recordsBytesMax = 268_435_456
 
 /** `gaps` say what the page may lack, because schemas are missing or batches are damaged. */
-export type CursorPage = Omit<RecordPage, 'missing' | 'coverage' | 'tookMs'> & { readonly gaps: readonly Gap[] }
+export type CursorPage = Omit<RecordPage, 'coverage' | 'tookMs'> & { readonly gaps: readonly Gap[] }
 
 /** Advances the cursors by one page. The page is limited by count and size, but has at least one row if any records remain. */
 export async function readRecordPage(
@@ -43,7 +43,6 @@ export async function readRecordPage(
   const pageRecords: MergedRecord[] = []
   let rowsBytes = 0
   let recordsBytes = 0
-  const scannedBefore = countScanned(cursors)
   const { anchor, from } = request
   // After the first rows of a session, the merge reserves some rows for the partitions that have had none yet (`unseen`).
   const unseen = new Set(cursors.filter((_, index) => anchor !== undefined && from[index] === anchor[index]))
@@ -81,14 +80,7 @@ export async function readRecordPage(
       isForward ? cursor.isExhausted() : (request.from[index] ?? 0) >= cursor.bounds.endOffset,
     ),
     endOffsets: cursors.map(cursor => cursor.bounds.endOffset),
-    scannedRecords: countScanned(cursors) - scannedBefore,
-    // The partitions that have records, but still have no row after this page.
-    partitionsToCome: cursors.filter(
-      (cursor, index) => unseen.has(cursor) && cursor.head() !== undefined && reachedCut[index] === request.from[index],
-    ).length,
   }
 }
 
 const toForwardOrder = (records: MergedRecord[], isForward: boolean) => (isForward ? records : records.toReversed())
-
-const countScanned = (cursors: readonly PartitionCursor[]): number => cursors.reduce((sum, cursor) => sum + cursor.scanned, 0)

@@ -7,7 +7,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordPage, RecordSession } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { badInput, notFound, plainReason, refused } from '../../base/failures.ts'
+import { badInput, notFound, refused } from '../../base/failures.ts'
 import type { Caller, CallContext } from '../../base/calls/handlers.ts'
 import { rangedSource } from '../reading/partition-source.ts'
 import { rowColumns } from './row-columns.ts'
@@ -86,7 +86,7 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
         batches,
         partitions: start.partitions.map(it => it.partition),
         bounds: start.partitions,
-        ...limitToStart(reader, start, request),
+        source: limitToStart(reader, start, request),
         include: (record, partition) => (request.showControl || record.control === null) && start.includes(record, partition),
         decoding,
         columns,
@@ -127,22 +127,14 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
  * Limits reading to the session's offset ranges. A partition whose start offset could not be looked up is skipped, unless the session
  * starts at the oldest records, for which offset 0 will do.
  */
-function limitToStart(
-  reader: TopicReader,
-  start: StartOffsets,
-  request: ParsedOf<'records.open'>,
-): Pick<PagedView, 'source' | 'skipped'> {
+function limitToStart(reader: TopicReader, start: StartOffsets, request: ParsedOf<'records.open'>): PagedView['source'] {
   const isFromOldest = request.start.kind === 'oldest'
   const ranges = new Map(start.ranges)
-  const skipped: string[] = []
-  for (const [partition, error] of start.unreadable)
+  for (const partition of start.unreadable.keys())
     if (isFromOldest) reader.ignoreFailedLookup(partition)
-    else {
-      // An empty range keeps the partition from being read.
-      ranges.set(partition, { from: 0, to: 0 })
-      skipped.push(`partition ${partition}: ${plainReason(error)}`)
-    }
-  return { source: rangedSource(reader, ranges), skipped }
+    // An empty range keeps the partition from being read.
+    else ranges.set(partition, { from: 0, to: 0 })
+  return rangedSource(reader, ranges)
 }
 
 /** Makes room for a session by closing one of the caller's own. Throws if other callers hold all sessions. */

@@ -5,7 +5,6 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { PageBoundary, RecordPage } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { reasonOf } from '../../base/failures.ts'
 import {
   backwardCursor,
   forwardCursor,
@@ -40,8 +39,6 @@ export interface PagedView {
   readonly partitions: readonly number[]
   /** The start and end offset of each partition when the session was opened. */
   readonly bounds: readonly PartitionBounds[]
-  /** Partitions that no page can read, because their start is unknown, with the reasons. */
-  readonly skipped: readonly string[]
   readonly include: (record: LogRecord, partition: number) => boolean
   readonly decoding: Decoding
   readonly columns: RowColumns
@@ -59,8 +56,6 @@ export class SessionPager {
     PageRequest['direction'],
     { readonly cursors: readonly PartitionCursor[]; readonly boundary: PageBoundary }
   >()
-  /** Partitions that the current page could not read, with the reasons. */
-  #missing: string[] = []
   /** Resolves when the previous page has ended, with or without success. */
   #previousPage: Promise<unknown> = Promise.resolve()
 
@@ -82,10 +77,9 @@ export class SessionPager {
   }
 
   async #read(request: PageRequest, signal: AbortSignal): Promise<RecordPage> {
-    const { reader, batches, skipped, anchor, decoding, columns } = this.#view
+    const { reader, batches, anchor, decoding, columns } = this.#view
     const startMs = this.#nowMs()
     signal.throwIfAborted()
-    this.#missing = [...skipped]
     const cursors = this.#prepareCursors(request)
     // If this page fails, its cursors are left at unknown offsets, and must not be reused.
     this.#lastCursors.delete(request.direction)
@@ -97,7 +91,7 @@ export class SessionPager {
     for (const [index, cursor] of cursors.entries()) this.#bounds[index] = cursor.bounds
     const boundary = request.direction === 'forward' ? page.end : page.start
     this.#lastCursors.set(request.direction, { cursors, boundary })
-    return { ...page, missing: this.#missing, coverage: reader.coverage(gaps), tookMs: this.#nowMs() - startMs }
+    return { ...page, coverage: reader.coverage(gaps), tookMs: this.#nowMs() - startMs }
   }
 
   /** Reuses the last page's cursors when this page continues it. Exhausted ones are replaced, because their partition may have grown. */
@@ -123,9 +117,7 @@ export class SessionPager {
       direction === 'forward'
         ? forwardCursor(options, offset, expectedRecords * forwardPages)
         : backwardCursor(options, offset, expectedRecords)
-    // A partition that cannot be read is noted, and does not fail the whole page.
-    return tolerantCursor(cursor, (failedPartition: number, error: unknown) => {
-      this.#missing.push(`partition ${failedPartition}: ${reasonOf(error)}`)
-    })
+    // A partition that cannot be read does not fail the whole page. The reader reports it as a gap.
+    return tolerantCursor(cursor)
   }
 }

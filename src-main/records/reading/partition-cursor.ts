@@ -27,8 +27,6 @@ export interface PartitionCursor {
   cut(): number
   /** Bounds as of the last read. */
   readonly bounds: PartitionBounds
-  /** The number of records read so far, including hidden ones. */
-  readonly scanned: number
 }
 
 export interface PartitionBounds {
@@ -56,7 +54,6 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
   let buffered: LogRecord[] = []
   let headIndex = 0
   let fetchOffset = Math.max(from, bounds.startOffset)
-  let scanned = 0
   let isAtEnd = false
   let hasTaken = false
   let fetchSizeFactor = 1
@@ -80,7 +77,6 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
       const result = await options.source.read(options.partition, fetchOffset, { ...limits, bytesMax, recordsMax })
       // Each result also has the partition's current start and end offset.
       bounds = result
-      scanned += result.records.length
       // A placeholder for a damaged batch can begin before the requested offset. It is moved up, so that the cursor never goes back.
       const read = result.records.map(record => (record.offset < fetchOffset ? { ...record, offset: fetchOffset } : record))
       buffered = [...buffered.slice(headIndex), ...read.filter(options.include)]
@@ -101,9 +97,6 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
     get bounds() {
       return bounds
     },
-    get scanned() {
-      return scanned
-    },
   }
 }
 
@@ -118,7 +111,6 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
   let high = Math.min(before, bounds.endOffset)
   let cutOffset = before
   let width = Math.max(1, firstWidth)
-  let scanned = 0
   let sortKey: number | undefined
   const isAtStart = (): boolean => high <= bounds.startOffset
   const isExhausted = (): boolean => buffered.length === 0 && isAtStart()
@@ -142,7 +134,6 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
         width = window.narrowerWidth
         return
       }
-      scanned += window.records.length
       buffered = [...window.records.filter(include), ...buffered]
       sortKey = undefined
       // The placeholder for a damaged batch may begin before the window. The next window then ends there, so that it is not shown twice.
@@ -156,14 +147,11 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
     get bounds() {
       return bounds
     },
-    get scanned() {
-      return scanned
-    },
   }
 }
 
 /** Wraps a cursor so that it reports its first read error and then acts as exhausted, which lets the other partitions be shown. */
-export function tolerantCursor(cursor: PartitionCursor, onError: (partition: number, error: unknown) => void): PartitionCursor {
+export function tolerantCursor(cursor: PartitionCursor, onError?: (partition: number, error: unknown) => void): PartitionCursor {
   let isBroken = false
   return {
     ...cursor,
@@ -173,17 +161,14 @@ export function tolerantCursor(cursor: PartitionCursor, onError: (partition: num
       } catch (error) {
         limits.signal.throwIfAborted()
         isBroken = true
-        onError(cursor.partition, error)
+        onError?.(cursor.partition, error)
       }
     },
     isReady: () => isBroken || cursor.isReady(),
     isExhausted: () => (isBroken && cursor.head() === undefined) || cursor.isExhausted(),
-    // Spreading `cursor` has only copied the current values of its getters.
+    // Spreading `cursor` has only copied the current value of this getter.
     get bounds() {
       return cursor.bounds
-    },
-    get scanned() {
-      return cursor.scanned
     },
   }
 }

@@ -7,7 +7,6 @@ import { type TopicPartition, comparePartitions } from '../../../broker-core/kaf
 import {
   combineTimeLags,
   type Lag,
-  knownRecords,
   pickTimeLag,
   secondsToCatchUp,
   sumLags,
@@ -307,7 +306,6 @@ export class GroupLagTracker {
     const sample = {
       atMs,
       lag,
-      totalLag: knownRecords(lag),
       ...pickTimeLag(lag.kind === 'unknown' ? noLag : groupLag),
       committedPerSecond: groupLag.committedPerSecond,
       appendedPerSecond: groupLag.appendedPerSecond,

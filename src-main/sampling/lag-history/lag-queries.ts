@@ -1,5 +1,5 @@
 // The queries of the stored lag history. Each one reads only the segments and series that it needs.
-import { knownRecords, pickTimeLag } from '../../contract/lag.ts'
+import { pickTimeLag } from '../../contract/lag.ts'
 import { hourMs } from '../../shared/time/time-units.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../../contract/views/groups.ts'
 import type { TimeRange } from '../../contract/views/past-lag.ts'
@@ -49,7 +49,6 @@ export async function readTotals(history: LagSegments, group: string | null, per
   return downsample(await readSamples(history, group, period), period.max).map(sample => ({
     atMs: sample.atMs,
     lag: sample.lag,
-    totalLag: knownRecords(sample.lag),
     ...toGapField(sample),
   }))
 }
@@ -100,7 +99,6 @@ function toLagSample(sample: StoredSample, lags: LagSample['lags'] | undefined, 
   return {
     atMs,
     lag,
-    totalLag: knownRecords(lag),
     ...pickTimeLag(sample),
     committedPerSecond,
     appendedPerSecond,

@@ -96,9 +96,9 @@ export function computeSamples(checked: CheckedPeriod) {
     }
     if (lag.kind === 'unknown' && Object.values(rates).every(it => it === null)) continue
     const previousMs = samples.at(-1)?.atMs
-    const totals = { atMs, lag, totalLag: knownRecords(lag) }
     samples.push({
-      ...totals,
+      atMs,
+      lag,
       ...combineTimeLags(
         lag,
         consumed.map(it => ({ lagMs: it.age.lagMs, lagMsAtLeast: it.age.lagMsAtLeast, lag: knownRecords(it.lag) })),

@@ -41,8 +41,6 @@ const evidenceMs = 5 * minuteMs
 interface PastLagRequest extends TimeRange {
   readonly group: string
   readonly bytesMax: number | null
-  /** Also reads the commits of the sampled periods: see `account.ts`. */
-  readonly isAccount?: boolean | undefined
 }
 
 /** A reset or restore of the local cluster replaces its monitor, and so discards this. */
@@ -73,7 +71,7 @@ export async function* watchPastLag(
 }
 
 export async function loadAccount(monitor: ConnectionMonitor, request: PastLagRequest, signal: AbortSignal): Promise<PastLag> {
-  const account = await loadPastLag(monitor, { ...request, isAccount: true }, signal)
+  const account = await loadPastLag(monitor, request, signal)
   const sampled = omitSkipRates(await monitor.lagStore.read(request.group, request), account.skips)
   return noteMissingCommits({ ...account, history: fillGaps(sampled, account.history) })
 }
@@ -92,9 +90,8 @@ async function loadPastLag(
   const range = { fromMs, toMs: Math.max(fromMs, Math.min(request.toMs, Math.floor(monitor.client.env.clock.nowMs()))) }
   const gaps = await findSamplingGaps(monitor, group, range)
   const stepMs = chooseStepMs(range, monitor.sampler.group(group)?.partitionCount ?? 0)
-  const sampledStalls = request.isAccount ? await monitor.lagStore.stalls(group, range) : undefined
+  const sampledStalls = await monitor.lagStore.stalls(group, range)
   const rebuild = { monitor, group, range, gaps, stepMs, sampledStalls, signal }
-  if (gaps.length === 0 && !request.isAccount) return await toPastLag(rebuild, [])
 
   // A second request for a group waits for the first, and then finds its results in the store.
   const { runningByGroup } = getShared(monitor)
@@ -102,7 +99,7 @@ async function loadPastLag(
     await orCancelled(Promise.allSettled([Promise.race(runningByGroup.values())]), signal)
   const result = rebuildGaps(rebuild, request.bytesMax, onProgress).finally(() => runningByGroup.delete(group))
   runningByGroup.set(group, result)
-  return request.isAccount ? await markDeletedRecords(rebuild, await result) : await result
+  return await markDeletedRecords(rebuild, await result)
 }
 
 async function markDeletedRecords({ monitor, signal }: Rebuild, past: PastLag): Promise<PastLag> {
@@ -180,8 +177,7 @@ interface Rebuild extends SamplingGaps {
   readonly monitor: ConnectionMonitor
   readonly group: string
   readonly range: TimeRange
-  /** Undefined unless an account was requested. */
-  readonly sampledStalls: readonly Stall[] | undefined
+  readonly sampledStalls: readonly Stall[]
   readonly signal: AbortSignal
 }
 
@@ -193,7 +189,7 @@ async function rebuildGaps(rebuild: Rebuild, bytesMax: number | null, onProgress
   const hasHistory = stored.length > 0 || sampled.length > 0
   if (!hasHistory) await requireGroup(monitor, group, signal)
   // The gaps get the budget first, because nothing else is known about them.
-  const periods = [gaps, sampledStalls === undefined ? [] : sampled].flatMap(it =>
+  const periods = [gaps, sampled].flatMap(it =>
     findMissingPeriods(stored, { gaps: it, stepMs }, monitor.client.env.clock.nowMs()),
   )
   const added: RebuiltStretch[] = []
@@ -206,7 +202,7 @@ async function rebuildGaps(rebuild: Rebuild, bytesMax: number | null, onProgress
   let remainingBytes: number | null = null
   try {
     for (const period of periods.slice(0, periodsMax)) {
-      if (stored.length + added.length + (sampledStalls?.length ?? 0) > 0) await report?.()
+      if (stored.length + added.length + sampledStalls.length > 0) await report?.()
       const { stretch, past } = await rebuildStretch(rebuild, period, bytesLeft, report)
       added.push(stretch)
       if (bytesLeft !== null) bytesLeft = Math.max(0, bytesLeft - past.downloadedBytes)
@@ -293,9 +289,9 @@ function readAhead(items: AsyncIterator<GroupPast>): () => Promise<GroupPast> {
 
 async function toPastLag(rebuild: Rebuild, stretches: readonly RebuiltStretch[]): Promise<PastLag> {
   const { monitor, group, range, gaps, stepMs, sampledStalls: stalls } = rebuild
-  const { samples, ...found } = overlayStretches(stretches, rebuild)
+  const { samples } = overlayStretches(stretches, rebuild)
   const jumps = monitor.sampler.group(group)?.jumps ?? []
-  const account = stalls && overlaySampled(overlayStretches(stretches, { gaps: [range], stepMs }), { range, gaps, stalls, jumps })
+  const account = overlaySampled(overlayStretches(stretches, { gaps: [range], stepMs }), { range, gaps, stalls, jumps })
   const history = await toLagHistory(group, samples, createTimeSlicer(monitor.client.env))
   const omittedPartitions = (history.omittedPartitions ?? 0) + Math.max(0, ...stretches.map(it => it.omittedPartitions))
   return {
@@ -305,7 +301,7 @@ async function toPastLag(rebuild: Rebuild, stretches: readonly RebuiltStretch[])
       samples: history.samples.map(it => ({ ...it, isRebuilt: true })),
       ...(omittedPartitions > 0 && { omittedPartitions }),
     },
-    ...(account ?? found),
+    ...account,
     remainingBytes: null,
     isDone: true,
   }

@@ -4,18 +4,11 @@
 // - `events` gets the differences from the previous sample, such as a broker that has gone down.
 import type { Feed, Watched } from '../../base/scheduling/watch.ts'
 import type { Failure } from '../../contract/failure.ts'
-import { knownRecords, type Lag, unknownLag } from '../../contract/lag.ts'
+import { type Lag, unknownLag } from '../../contract/lag.ts'
 import type { ClusterEvent, RateSample } from '../../contract/views/cluster.ts'
 import { diffCluster } from '../cluster-changes.ts'
 import type { ClusterOffsets } from '../cluster-offsets.ts'
-import {
-  type ClusterSample,
-  type ConsumeRates,
-  describeProgress,
-  noConsumeRates,
-  sumClusterLag,
-  sumConsumeRates,
-} from '../cluster-sample.ts'
+import { type ClusterSample, describeProgress, sumClusterLag, sumReadRate } from '../cluster-sample.ts'
 import { isSamplingGap } from '../groups/group-lag.ts'
 import type { TrackedGroups } from '../groups/tracked-groups.ts'
 import { MissedPollFilter } from '../missed-polls.ts'
@@ -54,7 +47,8 @@ interface PublisherSources {
 }
 
 type BrokerRates = RateSample['brokers']
-type Totals = Pick<RateSample, 'brokers'> & Pick<ClusterSample, 'lag' | 'recordsInPerSecond' | 'progress' | keyof ConsumeRates>
+type Totals = Pick<RateSample, 'brokers'> &
+  Pick<ClusterSample, 'lag' | 'recordsInPerSecond' | 'progress' | 'recordsReadPerSecond'>
 
 export class SamplePublisher {
   readonly #sources: PublisherSources
@@ -94,7 +88,7 @@ export class SamplePublisher {
   /** The sample keeps its `asOfMs`, brokers, topics and groups, but its lag and consume rates become unknown. */
   publishFailure(atMs: number, failure: Failure): void {
     const noBrokerRates: BrokerRates = []
-    this.#publish(atMs, noBrokerRates, { ...this.#sources.now.value, failure, lag: unknownLag, ...noConsumeRates })
+    this.#publish(atMs, noBrokerRates, { ...this.#sources.now.value, failure, lag: unknownLag, recordsReadPerSecond: null })
   }
 
   #computeTotals({ atMs, cluster, controllerId, groupsFailure, hidesStoppedGroups, hasOffsets }: PollResult): Totals {
@@ -111,7 +105,7 @@ export class SamplePublisher {
       brokers: produced.brokers,
       lag: sumClusterLag(groups, areAllGroupsListed),
       recordsInPerSecond: produced.total,
-      ...(isPartial ? noConsumeRates : sumConsumeRates(groups.map(it => it.lag.now))),
+      recordsReadPerSecond: isPartial ? null : sumReadRate(groups.map(it => it.lag.now)),
       progress: budget.isLimited ? describeProgress(groups, cluster.asOfMs ?? atMs) : null,
     }
   }
@@ -130,15 +124,15 @@ export class SamplePublisher {
     now.set(next)
   }
 
-  #addRatePoint(atMs: number, brokers: BrokerRates, { lag, recordsOutPerSecond, recordsReadPerSecond }: ClusterSample): void {
+  #addRatePoint(atMs: number, brokers: BrokerRates, { lag, recordsReadPerSecond }: ClusterSample): void {
     const { rates } = this.#sources
     const { items } = rates
     const lastMs = items.at(-1)?.atMs ?? atMs
     const previousIntervalMs = lastMs - (items.at(-2)?.atMs ?? lastMs)
     // After an interruption, a point with unknown values is inserted, or charts would draw a line across the gap.
     if (isSamplingGap(atMs - lastMs, previousIntervalMs))
-      rates.push({ atMs: lastMs + 1, lag: unknownLag, lagTotal: null, brokers: [], ...noConsumeRates })
-    rates.push({ atMs, lag, lagTotal: knownRecords(lag), brokers, recordsOutPerSecond, recordsReadPerSecond })
+      rates.push({ atMs: lastMs + 1, lag: unknownLag, brokers: [], recordsReadPerSecond: null })
+    rates.push({ atMs, lag, brokers, recordsReadPerSecond })
   }
 
   /** Each change has happened at some time between `sinceMs`, when the old state was last seen, and `atMs`. */

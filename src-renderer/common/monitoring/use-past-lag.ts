@@ -73,7 +73,7 @@ export function usePastLags(connection: string, groups: readonly string[], optio
     }
     const read = async () => {
       try {
-        const request = { connection, group: nextGroup, ...range, bytesMax, isAccount: true }
+        const request = { connection, group: nextGroup, ...range, bytesMax }
         for await (const item of bridge.stream('groups.watchPastLag', request, abort.signal)) {
           if (item.isDone)
             update(() => ({ shown: item, finishedRange: range, failure: undefined, ...(!isZoomed && { unzoomed: item }) }))

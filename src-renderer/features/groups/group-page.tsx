@@ -149,9 +149,7 @@ const useGroupDiagnosis = (connection: string, group: string, needsAllPartitions
 /** Subscribes to a group's lag samples. */
 function useLagFeed(connection: string, group: string): LagFeed & { readonly failure: Failure | undefined } {
   const [feed, setFeed] = useState(noFeed)
-  const { failure } = useStream('groups.lag', { connection, group, isAbridged: true }, item =>
-    setFeed(before => applyLagItem(before, item)),
-  )
+  const { failure } = useStream('groups.lag', { connection, group }, item => setFeed(before => applyLagItem(before, item)))
   return { ...feed, failure }
 }
 

@@ -9,6 +9,7 @@ import { forgetTabs, test } from '../../helpers/app/shared-serve.ts'
 import { goTo, openWorkbench, typeToFind, workbench } from '../../helpers/app/browser-workbench.ts'
 import { applyChange } from '../../helpers/app/apply-change.ts'
 import { readGroupList } from '../../helpers/app/watched-lists.ts'
+import { knownRecords } from '../../../src-main/contract/lag.ts'
 
 const topic = 'parcels'
 const partitions = 3
@@ -287,7 +288,7 @@ test('includes all groups in the total if the Lag page cannot list them all', as
     await expect(legend.getByText(/^\d more groups? on the Groups page$/)).toBeVisible()
     await expect(async () => {
       const { groups } = await readGroupList(app)
-      const total = groups.reduce((sum, it) => sum + (it.totalLag ?? 0), 0)
+      const total = groups.reduce((sum, it) => sum + (knownRecords(it.lag) ?? 0), 0)
       await expect(legend).toContainText(`${total.toLocaleString('en-US')}all groups`, { timeout: 2_000 })
     }).toPass()
   } finally {

@@ -12,6 +12,7 @@ import type { WorkbenchInProcess } from './workbench-in-process.ts'
 import { openEmptyCheck } from './write-check.ts'
 import { applyChange } from './apply-change.ts'
 import { readGroupList, readTopics } from './watched-lists.ts'
+import { knownRecords } from '../../../src-main/contract/lag.ts'
 
 const text = (value: string) => ({ encoding: 'text' as const, text: value })
 const firstMs = 1_700_000_000_000
@@ -201,7 +202,7 @@ export async function walkSearchAndGroups(workbench: WorkbenchInProcess, bootstr
   await applyChange(workbench, undo.change)
   const detail = await call('groups.detail', { connection, group })
   expect(detail.partitions.map(it => it.committed)).toEqual(moves.map(move => move.to))
-  expect(detail.summary.totalLag).toBe(plan.rows.reduce((sum, row) => sum + row.lagAfter, 0))
+  expect(knownRecords(detail.summary.lag)).toBe(plan.rows.reduce((sum, row) => sum + row.lagAfter, 0))
   await walkTopicOffsets(workbench, topic)
 }
 
@@ -221,7 +222,7 @@ async function walkTopicOffsets(
   )
   const { summary, partitions } = await call('groups.detail', { connection, group })
   // The other two partitions have no commit, so the total lag is unknown.
-  expect(summary).toMatchObject({ totalLag: null, pastEnd: { topic, partition: 0, records: 80, partitionCount: 1 } })
+  expect(summary).toMatchObject({ lag: { kind: 'unknown' }, pastEnd: { topic, partition: 0, records: 80, partitionCount: 1 } })
   expect(partitions.map(it => it.lag)).toEqual([-80, null, null])
   const deletion = { kind: 'groups.deleteOffsets', group, topic } as const
   const { differences } = await applyChange({ call, connection }, deletion)
@@ -243,8 +244,8 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
   await expect.poll(hasCommitted, { interval: 100 }).toBe(true)
   await call('sampleShop.read', { connection, isReading: false })
   for await (const item of stream('groups.lag', { connection, group: 'fulfilment' }, abort.signal)) {
-    if (item.kind === 'history') lags.push(...item.history.samples.map(sample => sample.totalLag ?? 0))
-    else if (item.kind === 'sample') lags.push(item.sample.totalLag ?? 0)
+    if (item.kind === 'history') lags.push(...item.history.samples.map(sample => knownRecords(sample.lag) ?? 0))
+    else if (item.kind === 'sample') lags.push(knownRecords(item.sample.lag) ?? 0)
     if (lags.some(lag => lag > 100)) abort.abort()
   }
   expect(Math.max(...lags)).toBeGreaterThan(100)

@@ -20,10 +20,10 @@ async function readAllPages({ connection, call }: WorkbenchInProcess): Promise<r
   const { session, anchor } = await call('records.open', reading)
   const values: (string | undefined)[] = []
   for (let from = anchor; ; ) {
-    const { rows, end, atEnd, missing } = await call('records.page', { session, from, direction: 'forward' })
+    const { rows, end, atEnd, coverage } = await call('records.page', { session, from, direction: 'forward' })
     values.push(...rows.map(row => row.value?.text?.slice(0, 5)))
     // A page names a partition that stays throttled for seconds, instead of waiting for it.
-    if (atEnd && missing.length === 0) return values
+    if (atEnd && coverage.gaps.length === 0) return values
     from = end
   }
 }

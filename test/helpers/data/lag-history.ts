@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { type Lag, sumLags, toLag } from '../../../src-main/contract/lag.ts'
+import { knownRecords, type Lag, sumLags, toLag } from '../../../src-main/contract/lag.ts'
 import type { GroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
 import { type LagStore, openLagStore } from '../../../src-main/sampling/lag-history/lag-store.ts'
 
@@ -69,3 +69,9 @@ export function createHistoryFolder() {
     },
   }
 }
+
+/** The results that releases up to 0.5.0 have recorded give each sample's lag as the number `totalLag`. */
+export const withTotalLags = <Value>(value: Value): Value =>
+  JSON.parse(JSON.stringify(value), (_key, item) =>
+    item?.atMs === undefined || item.lag === undefined ? item : { ...item, totalLag: knownRecords(item.lag) },
+  )

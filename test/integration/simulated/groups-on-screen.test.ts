@@ -5,6 +5,7 @@ import { GroupListBuilder } from '../../../src-renderer/bridge/group-list.ts'
 import { companyCluster } from '../../helpers/clusters/large-cluster/company-cluster.ts'
 import { simulateLargeWorkbench } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 import { readGroupList } from '../../helpers/app/watched-lists.ts'
+import { knownRecords } from '../../../src-main/contract/lag.ts'
 
 const archiver = 'data-lake-archiver'
 const countBytes = (value: unknown): number => JSON.stringify(value).length
@@ -68,7 +69,7 @@ it('a large cluster sends the UI only what it shows, and what has changed', () =
     const sum = (numbers: readonly number[]) => numbers.reduce((total, it) => total + it, 0)
     const totals = detail.members.flatMap(it => it.totals ?? [])
     expect(sum(totals.map(it => it.partitions))).toBe(5_000)
-    expect(sum(totals.map(({ lag }) => (lag.kind === 'exact' ? lag.records : 0)))).toBe(detail.summary.totalLag)
+    expect(sum(totals.map(({ lag }) => (lag.kind === 'exact' ? lag.records : 0)))).toBe(knownRecords(detail.summary.lag))
     expect(Math.max(...detail.partitions.map(it => it.lag ?? 0))).toBe(detail.summary.worstLag?.lag)
     expect(countBytes(detail)).toBeLessThan(150_000)
     expect(countBytes(await call('findings.group', request))).toBeLessThan(40_000)
@@ -90,8 +91,7 @@ it('a small cluster sends an idle group once', () => {
     expect(assemble(parts).groups).toMatchObject([{ topics: ['orders'], isChecked: true, finding: null, memberCount: 1 }])
     parts.length = 0
     await sleep(5_000)
-    expect(parts.length).toBeGreaterThan(0)
-    expect(parts.flatMap(it => it.changed)).toEqual([])
+    expect(parts).toEqual([])
     abort.abort()
   })
 })

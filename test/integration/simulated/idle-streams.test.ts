@@ -15,8 +15,8 @@ it('sends the UI nothing while a cluster is idle, and then its changes', () =>
     const request = { connection, onlyChanges: true }
     const streams = {
       status: stream('cluster.status', request, watching.signal),
-      topics: stream('topics.watch', request, watching.signal),
-      groups: stream('groups.watch', request, watching.signal),
+      topics: stream('topics.watch', { connection }, watching.signal),
+      groups: stream('groups.watch', { connection }, watching.signal),
       findings: stream('findings.watch', { connection, groupFindingsMax: 100 }, watching.signal),
       everyPoll: stream('cluster.status', { connection }, watching.signal),
     }

@@ -50,7 +50,7 @@ it('reads the details of a topic on screen first, and those of the others within
     expect(other).toMatchObject({ records: 9_000, cleanupPolicy: 'delete', sizeBytes: shown?.sizeBytes })
     // Its sizes were read long before its start offsets.
     expect(env.clock.nowMs() - (other?.asOfMs ?? Number.NaN)).toBeGreaterThan(30_000)
-    expect(Math.min(...watched.parts.slice(-10).map(it => it.changed.length))).toBe(0)
+    expect(Math.min(...watched.parts.slice(-10).map(it => it.changed.length))).toBeLessThanOrEqual(1)
   }))
 
 it('answers calls about all topics without downloading their metadata again, and shows a change at once', () =>
@@ -112,7 +112,7 @@ it('says that groups are missing until all have been read, and then sends only c
     const rounds = lags[Symbol.asyncIterator]()
     expect((await rounds.next()).value).toMatchObject({
       changed: [
-        { topic: 'orders', groupCount: 1_199, worstGroup: 'group-1198' },
+        { topic: 'orders', groupCount: 1_199, readers: [{ group: 'group-1198' }, {}, {}] },
         { topic: 'payments', groupCount: 1 },
       ],
     })

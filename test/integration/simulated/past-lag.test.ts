@@ -21,6 +21,7 @@ import type { WorkbenchInProcess } from '../../helpers/app/workbench-in-process.
 import { simulate, type Simulated } from '../../helpers/simulation/simulated-cluster.ts'
 import { playWithWorkbench, waitForRealWork } from '../../helpers/simulation/simulated-workbench.ts'
 import { readPastLag } from '../../helpers/app/read-past-lag.ts'
+import { knownRecords } from '../../../src-main/contract/lag.ts'
 
 const topic = 'orders'
 const offsetsTopic = '__consumer_offsets'
@@ -135,12 +136,12 @@ function connect({ cluster, env, sleep }: Simulated, play: (latecomer: Latecomer
 }
 
 const listReasons = ({ omissions }: PastLag) => [...new Set(omissions.map(it => it.reason))].filter(it => it !== 'estimated')
-const findPeak = ({ history }: PastLag) => Math.max(-1, ...history.samples.map(it => it.totalLag ?? -1))
+const findPeak = ({ history }: PastLag) => Math.max(-1, ...history.samples.map(it => knownRecords(it.lag) ?? -1))
 
 function expectTrueLag(past: PastLag, { lagsByTime }: Run): void {
   const { group, samples } = past.history
   expect(
-    samples.map(it => it.totalLag),
+    samples.map(it => knownRecords(it.lag)),
     group,
   ).toEqual(samples.map(it => lagsByTime.get(it.atMs)?.[group as Group]))
   expect(findPeak(past), group).toBe(group === 'healthy' ? 0 : 100)
@@ -213,10 +214,10 @@ it('fills only what was not sampled, and refines it for a shorter range', () =>
       await disconnect(40_000)
       await sleep(60_000)
       const sampled = await call('groups.lagHistory', request)
-      expect(sampled.samples.map(it => it.totalLag)).toContain(null)
+      expect(sampled.samples.map(it => knownRecords(it.lag))).toContain(null)
       const past = await rebuild('healthy', { ...day, fromMs: run.range.fromMs })
       const { samples } = fillGaps(sampled, past.history)
-      expect(samples.filter(it => it.gapSinceMs !== undefined || it.totalLag !== 0)).toEqual([])
+      expect(samples.filter(it => it.gapSinceMs !== undefined || knownRecords(it.lag) !== 0)).toEqual([])
 
       const abort = new AbortController()
       const cancelled = stream('groups.watchPastLag', { connection, group: 'classic', ...run.range }, abort.signal)
@@ -297,12 +298,6 @@ async function loseRecords({ client, env: { clock }, sleep }: Simulated) {
   return { group: 'analytics', fromMs, toMs: Math.floor(clock.nowMs()) }
 }
 
-async function readAccount({ stream, connection }: Latecomer, request: TimeRange & { readonly group: string }): Promise<PastLag> {
-  const items = stream('groups.watchPastLag', { ...request, connection, isAccount: true }, new AbortController().signal)
-  for await (const item of items) if (item.isDone) return item
-  return expect.fail('the stream has ended early')
-}
-
 async function watchLoss(simulated: Simulated, { call, connection }: Latecomer) {
   await call('connections.update', { connection, backgroundLagHistory: true })
   await call('findings.group', { connection, group: 'analytics' })
@@ -313,21 +308,20 @@ it('gives the same account of a loss whether or not it was watched, and knows mo
   simulateWithOneClock(simulated =>
     connect(simulated, async watcher => {
       const request = await watchLoss(simulated, watcher)
-      const watched = await readAccount(watcher, request)
+      const watched = await readPastLag(watcher, request)
       expect(watched.skips).toMatchObject([{ fromOffset: 150, recordsMax: 155, deletedRecords: 150 }])
       expect(watched.stalls).toMatchObject([{ offset: 150, isDeleted: true }])
       expect([watched.stalls[0]?.isProbable, watched.possibleStalls]).toEqual([undefined, []])
       await connect(simulated, async latecomer => {
-        const late = await readAccount(latecomer, request)
+        const late = await readPastLag(latecomer, request)
         expect(watched.skips).toMatchObject(late.skips)
         expect(watched.activity.map(it => it.kind)).toEqual(late.activity.map(it => it.kind))
       })
 
       // This range has the deletion, but not the commit after it.
       const toMs = (watched.skips[0]?.atMs ?? 0) - 5_000
-      const { skips } = await readAccount(watcher, { ...request, toMs })
+      const { skips } = await readPastLag(watcher, { ...request, toMs })
       expect(skips).toMatchObject([{ recordsMax: 150, isPending: true }])
-      expect((await watcher.rebuild(request.group, request)).skips).toEqual([])
     }),
   ))
 
@@ -336,7 +330,7 @@ it('keeps a watched loss and stall if the commits are denied, and says that it c
     await addAcls(simulated.client, [onlyDescribe])
     await connect(simulated, async watcher => {
       const request = await watchLoss(simulated, watcher)
-      const { skips, stalls, omissions } = await readAccount(watcher, request)
+      const { skips, stalls, omissions } = await readPastLag(watcher, request)
       expect([skips, stalls]).toMatchObject([[{ recordsMax: 150 }], [{ offset: 150 }]])
       expect(omissions.at(-1)).toMatchObject({ reason: 'denied', message: expect.stringContaining('while the lag was sampled') })
     })

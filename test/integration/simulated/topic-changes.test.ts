@@ -224,8 +224,11 @@ it('warns of a consumer that commits without joining, even an idle one, but not 
       workbench: { call, connection },
     } = simulated
     const { apply, commit } = await setUp(simulated)
-    const fetchWarning = async () =>
-      (await call('groups.planReset', { connection, group, target: { kind: 'earliest' } })).overwriteWarning
+    const fetchWarning = async () => {
+      const change: Change = { kind: 'groups.applyReset', group, moves: [{ topic: orders, partition: 0, to: 0 }] }
+      const { effects } = await call('changes.plan', { connection, change })
+      return effects.map(effect => effect.text).find(text => text.includes('without joining'))
+    }
     await commit(1)
     for (const to of [2, 3, 4]) await apply({ kind: 'groups.applyReset', group, moves: [{ topic: orders, partition: 0, to }] })
     expect(await fetchWarning()).toBeUndefined()

@@ -57,7 +57,7 @@ it.skipIf(missing !== undefined).each([
     .poll(acceptAllBut(kept), { ...slowPolling, timeout: 120_000 })
     .toMatch(/ has not accepted labels-0 @ \d+ for \d+ s\. The partition has a lag of 1 record\. The brokers do not report/)
   const listed = async () => (await readGroupList(bench)).groups
-  await expect.poll(listed, slowPolling).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
+  await expect.poll(listed, slowPolling).toMatchObject([{ group, type: 'share', topics: [topic], lag: { records: 1 } }])
   await expect.poll(() => readTopicVerdict(bench, topic), slowPolling).toMatch(/ has not accepted labels-0 @ \d+ for /)
 
   await member.close()

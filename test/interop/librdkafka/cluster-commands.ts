@@ -9,6 +9,7 @@ import { projectFolder } from '../../helpers/app/serve-process.ts'
 import { type ClusterName, createValue, datasets, group, listEvents, type Ui } from './avro-clusters.ts'
 import { pythonPath } from './python.ts'
 import { vaultBrokerLogin, vaultRegistryLogin, type Workstation } from './workstation.ts'
+import { knownRecords } from '../../../src-main/contract/lag.ts'
 
 const cli = join(projectFolder, 'out', 'main', 'kafka-commands.js')
 const topic = 'events'
@@ -39,7 +40,7 @@ export async function readUiAnswers(name: ClusterName, all: Readonly<Record<Clus
     mirrorComparison: pickComparison(await compareWith({ connection: ui.connection, topic: 'mirror' })),
     comparisons,
     maskFields: (await ui.call('masking.propose', { topic })).fields,
-    lag: (await ui.call('groups.detail', { group })).summary.totalLag,
+    lag: knownRecords((await ui.call('groups.detail', { group })).summary.lag),
     explanation: explanations.find(it => it.id === explanationId)?.sentence,
   }
 }

@@ -39,7 +39,6 @@ export function reading(seconds: number, given: readonly Given[], summary: Parti
     lagMs: null,
     secondsToCatchUp: null,
     lag: sumLags(partitions.map(toPartitionLag)),
-    totalLag: partitions.reduce((sum, it) => sum + (it.lag ?? 0), 0),
     lagGrowthPerSecond: null,
   }
   const asOfMs = startMs + seconds * 1_000

@@ -23,7 +23,6 @@ function reading(asOfMs = nowMs, names = ['a', 'b', 'c', 'd'], endOffset = 15): 
     coordinatorId: 1,
     topics: ['t'],
     lag: toLag(lag),
-    totalLag: lag,
   }
   const partition = {
     topic: 't',

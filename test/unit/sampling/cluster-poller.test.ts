@@ -117,7 +117,7 @@ describe('the history of lag', () => {
       'unknown, unknown',
     ])
     const tracker = poller.groups.get('1')?.lag
-    expect(tracker?.latest).toMatchObject({ totalLag: null, lagMs: null, lags: [null, 100, 100] })
+    expect(tracker?.latest).toMatchObject({ lag: { kind: 'unknown' }, lagMs: null, lags: [null, 100, 100] })
     expect(tracker?.latest).not.toHaveProperty('lagMsAtLeast')
     expect([tracker?.now.lag, poller.now.value.lag]).toEqual([200, 400].map(records => ({ kind: 'at-least', records })))
   })
@@ -209,8 +209,8 @@ describe('a cluster that is too large for one poll', () => {
     const { poller, pollAfter } = createPoller(groupCount)
     await pollAfter(0)
     await pollAfter(5_000)
-    expect(poller.now.value).toMatchObject({ recordsInPerSecond: null, recordsOutPerSecond: null })
+    expect(poller.now.value).toMatchObject({ recordsInPerSecond: null, recordsReadPerSecond: null })
     for (let poll = 0; poll < 3; poll += 1) await pollAfter(4_000)
-    expect(poller.now.value).toMatchObject({ recordsInPerSecond: 0, recordsOutPerSecond: 0 })
+    expect(poller.now.value).toMatchObject({ recordsInPerSecond: 0, recordsReadPerSecond: 0 })
   })
 })

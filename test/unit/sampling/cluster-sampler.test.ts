@@ -5,7 +5,7 @@ import { pauseAfter, startSampler } from '../../../src-main/sampling/cluster-sam
 import type { ProbedGroup, Probe } from '../../../src-main/sampling/polling/probe.ts'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import { formatLag } from '../../../src-main/shared/wording/lag-text.ts'
-import { toLag, unknownLag } from '../../../src-main/contract/lag.ts'
+import { knownRecords, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import type { Time } from '../../../src-main/base/scheduling/time.ts'
@@ -193,7 +193,7 @@ describe('the sampler', () => {
       }
       const sampler = startSampler({ probe: probe({ ends }), ...timeAt(() => times[round] ?? 0), pause })
     })
-    expect(samples.map(it => [it.atMs, it.brokers[0]?.recordsInPerSecond, it.lagTotal])).toEqual([
+    expect(samples.map(it => [it.atMs, it.brokers[0]?.recordsInPerSecond, knownRecords(it.lag)])).toEqual([
       [1_000, undefined, 2],
       [2_000, 20, 22],
       [3_000, 20, 42],

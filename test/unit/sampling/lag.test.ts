@@ -4,7 +4,7 @@ import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-l
 import { OffsetHistory } from '../../../src-main/sampling/offset-history.ts'
 import { RateWindow } from '../../../src-main/sampling/rate-window.ts'
 import { formatLag } from '../../../src-main/shared/wording/lag-text.ts'
-import { secondsToCatchUp, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
+import { knownRecords, secondsToCatchUp, toLag, unknownLag } from '../../../src-main/contract/lag.ts'
 
 /** Each sample is a time in seconds and an end offset. */
 function remember(samples: readonly (readonly [number, number])[]): OffsetHistory {
@@ -154,7 +154,7 @@ describe('lag of a group', () => {
   it('keeps a limited number of samples', () => {
     const book = createGroupLagTracker('g', 5)
     for (let second = 0; second < 50; second += 1) book.add(second * 1_000, [committed(0)], ends(second))
-    expect(book.history.samples.map(sample => sample.totalLag)).toEqual([45, 46, 47, 48, 49])
+    expect(book.history.samples.map(sample => knownRecords(sample.lag))).toEqual([45, 46, 47, 48, 49])
   })
 
   it('keeps the totals of a rarely sampled group beyond the live history, and marks no gap for the wait', () => {
@@ -164,14 +164,14 @@ describe('lag of a group', () => {
       [[10], undefined],
       [[11], undefined],
     ])
-    expect(tracker.listTotals().map(it => it.totalLag)).toEqual([4, 5, 6, 7, 8, 9, 10, 11])
+    expect(tracker.listTotals().map(it => knownRecords(it.lag))).toEqual([4, 5, 6, 7, 8, 9, 10, 11])
   })
 
   it('keeps a sample every 15 s and the newest one, if the history is thinned', () => {
     const tracker = createGroupLagTracker('g', 900)
     for (let second = 0; second < 40; second += 1)
       tracker.add(second * 1_000, [committed(0)], ends(second), { keepsFewerSamples: true })
-    expect(tracker.history.samples.map(it => it.totalLag)).toEqual([0, 15, 30, 39])
+    expect(tracker.history.samples.map(it => knownRecords(it.lag))).toEqual([0, 15, 30, 39])
   })
 
   it('is exact only if every partition is known, and otherwise never above the true lag, nor 0', () => {
@@ -185,7 +185,7 @@ describe('lag of a group', () => {
         const known = all.reduce((sum, it) => sum + (it.hasCommit && it.hasEnd ? it.unread : 0), 0)
         const isExact = commits.length > 0 && all.every((it, index) => it.hasEnd && (it.hasCommit || endOffsets[index] === 0))
         expect(formatLag(book.now.lag)).toBe(isExact ? `${known}` : known === 0 ? 'unknown' : `≥ ${known}`)
-        expect(book.history.samples[0]?.totalLag).toBe(isExact || known > 0 ? known : null)
+        expect(knownRecords(book.history.samples[0]?.lag ?? unknownLag)).toBe(isExact || known > 0 ? known : null)
       }),
     )
   })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { createGroupLagTracker } from '../../../src-main/sampling/groups/group-lag.ts'
-import { sumConsumeRates } from '../../../src-main/sampling/cluster-sample.ts'
+import { sumReadRate } from '../../../src-main/sampling/cluster-sample.ts'
 
 /** A group that has committed this many records of each topic within a second. */
 function groupThatRead(records: Readonly<Record<string, number>>) {
@@ -19,10 +19,7 @@ function groupThatRead(records: Readonly<Record<string, number>>) {
 
 it('counts each topic once, so that the consume rate equals the produce rate unless a group falls behind', () => {
   const billing = groupThatRead({ orders: 20, payments: 5 })
-  expect(sumConsumeRates([billing, groupThatRead({ orders: 20 })])).toMatchObject({
-    recordsReadPerSecond: 25,
-    recordsOutPerSecond: 45,
-  })
-  expect(sumConsumeRates([billing, groupThatRead({ orders: 0 })]).recordsReadPerSecond).toBe(15)
-  expect(sumConsumeRates([]).recordsReadPerSecond).toBeNull()
+  expect(sumReadRate([billing, groupThatRead({ orders: 20 })])).toBe(25)
+  expect(sumReadRate([billing, groupThatRead({ orders: 0 })])).toBe(15)
+  expect(sumReadRate([])).toBeNull()
 })

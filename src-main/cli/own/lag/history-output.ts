@@ -27,7 +27,7 @@ import {
 import { formatRow, missingCell, widthOf } from '../../shell/columns.ts'
 import type { GroupHistory } from './read-history.ts'
 
-type Point = Omit<LagSample, 'lags' | 'totalLag'>
+type Point = Omit<LagSample, 'lags'>
 type RateName = 'appendedPerSecond' | 'committedPerSecond'
 
 const tableRowsMax = 24

@@ -49,8 +49,7 @@ export const explain = defineCommand({
 /** Returns the lines of the report: a headline, the record's own events, the events of each consumer, and notes. */
 export function formatHistory(history: RecordHistory): string[] {
   const { topic, position, row: record, headline, events, matches, stillHere } = history
-  const consumersWithoutGroup = history.consumers
-  const consumers = [...history.groups, ...consumersWithoutGroup]
+  const consumers = [...history.groups, ...history.consumers]
   const timeWidth = widthOf([...events, ...consumers.flatMap(it => it.events)].map(formatTime))
   const formatEvent = (event: HistoryEvent) =>
     `  ${formatTime(event).padEnd(timeWidth)}  ${event.text}${event.memberId === null ? '' : ` Member: ${event.memberId}`}`

@@ -34,8 +34,7 @@ export function useKeysRequest({ connection, topic, moments, isolation, filter }
   const momentsJson = JSON.stringify(moments)
   return useMemo((): KeysRequest => {
     const { at = { kind: 'now' }, since = null } = JSON.parse(momentsJson) as KeyMoments
-    // With `skipsOtherKeys`, a query on keys alone stores only the matching keys, so that it also finds those beyond the table's limit.
-    return { connection, topic, isolation, keyDecoder, valueDecoder, filter, skipsOtherKeys: true, at, since }
+    return { connection, topic, isolation, keyDecoder, valueDecoder, filter, at, since }
   }, [connection, topic, isolation, keyDecoder, valueDecoder, filter, momentsJson])
 }
 

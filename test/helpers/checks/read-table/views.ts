@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { InputOf, ItemOf, StreamName } from '../../../../src-main/contract/contract.ts'
-import { type Coverage, fullCoverage, isFailedRead } from '../../../../src-main/contract/coverage.ts'
+import { type Coverage, fullCoverage } from '../../../../src-main/contract/coverage.ts'
 import { createGap, toCoverage } from '../../../../src-main/shared/gaps.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { runCli } from '../../app/run-cli.ts'
@@ -63,8 +62,6 @@ async function readPage(cell: Cell, request: Pick<InputOf<'records.open'>, 'star
     firstRows: 200,
   })
   if (firstPage === undefined) throw new Error('the session has no first page')
-  // Programs of earlier releases know only `missing`.
-  expect(firstPage.missing).toHaveLength(firstPage.coverage.gaps.filter(isFailedRead).length)
   return { records: firstPage.rows.map(formatRow), coverage: firstPage.coverage }
 }
 

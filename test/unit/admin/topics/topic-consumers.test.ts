@@ -5,6 +5,7 @@ import type { SampledGroup } from '../../../../src-main/sampling/polling/probe.t
 import { leastLoadedFirst, newTopicLayout } from '../../../../src-main/admin/topics/change-topics.ts'
 import { commitsOfRecord, listTopicConsumers, selectActiveGroups } from '../../../../src-main/admin/topics/topic-consumers.ts'
 import { TopicLagIndex } from '../../../../src-main/admin/topics/topic-lag-index.ts'
+import { knownRecords } from '../../../../src-main/contract/lag.ts'
 
 const group = (name: string): SampledGroup => ({
   group: name,
@@ -47,13 +48,13 @@ const sample = {
 }
 
 it('a topic lists the groups that consume it, highest lag first', async () => {
-  expect((await listTopicConsumers('orders', sample, noPause)).map(it => [it.group, it.totalLag, it.worstLag, it.lagMs])).toEqual(
-    [
-      ['slow', 12, 7, 7_000],
-      ['fast', 0, 0, 0],
-      ['unknown', null, null, null],
-    ],
-  )
+  expect(
+    (await listTopicConsumers('orders', sample, noPause)).map(it => [it.group, knownRecords(it.lag), it.worstLag, it.lagMs]),
+  ).toEqual([
+    ['slow', 12, 7, 7_000],
+    ['fast', 0, 0, 0],
+    ['unknown', null, null, null],
+  ])
   expect(await listTopicConsumers('nobody', sample, noPause)).toEqual([])
 })
 
@@ -63,15 +64,13 @@ it('the list shows the number of groups and the highest lag for every consumed t
     {
       topic: 'orders',
       groupCount: 3,
-      worstLag: 12,
-      worstGroup: 'slow',
       readers: [
-        { group: 'slow', lag: 12, lagMs: 7_000 },
-        { group: 'fast', lag: 0, lagMs: 0 },
-        { group: 'unknown', lag: null, lagMs: null },
+        { group: 'slow', total: { records: 12 }, lagMs: 7_000 },
+        { group: 'fast', total: { records: 0 }, lagMs: 0 },
+        { group: 'unknown', total: { kind: 'unknown' }, lagMs: null },
       ],
     },
-    { topic: 'other', groupCount: 1, worstLag: 1, worstGroup: 'slow', readers: [{ group: 'slow', lag: 1, lagMs: 1_000 }] },
+    { topic: 'other', groupCount: 1, readers: [{ group: 'slow', total: { records: 1 }, lagMs: 1_000 }] },
   ])
 })
 

@@ -37,7 +37,6 @@ it.each([
 const sample = (second: number, lag: number | null, fields: Partial<LagSample> = {}): LagSample => ({
   atMs: at('14:00') + second * 1_000,
   lag: toLag(lag),
-  totalLag: lag,
   lags: [lag],
   lagMs: lag && lag * 100,
   appendedPerSecond: 10,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { buildApplicationMap } from '../../../../src-main/monitoring/applications/application-map.ts'
-import { toLag } from '../../../../src-main/contract/lag.ts'
+import { knownRecords, toLag } from '../../../../src-main/contract/lag.ts'
 
 /** Ten seconds after all counts began. */
 const asOfMs = 1_800_000_010_000
@@ -19,7 +19,7 @@ const read = (client: string, topic: string, offsets: number, requestedMs = asOf
   counts: { offsets: count(offsets) },
 })
 const member = (client: string, groupId: string, ...topics: string[]) => ({ client, groupId, topics, protocolType: 'consumer' })
-const reading = (group: string, topic: string) => ({ group, topic, total: toLag(7), lag: 7, lagMs: 100, perSecond: 1 })
+const reading = (group: string, topic: string) => ({ group, topic, total: toLag(7), lagMs: 100, perSecond: 1 })
 
 type Rows = Partial<Record<'produced' | 'consumed' | 'members' | 'commits', readonly { readonly client: string }[]>>
 
@@ -41,15 +41,16 @@ function factsOf(rows: Rows): ClientActivity {
 const topics = new Set(['orders', 'invoices'])
 function usesOf(recent: Rows, groupProgress: ReturnType<typeof reading>[] = [], all: Rows = recent): string[] {
   const { uses } = buildApplicationMap({ topics, groupProgress, traffic: { all: factsOf(all), recent: factsOf(recent) } })
-  return uses.map(it => `${it.application} ${it.does} ${it.topic} ${it.perSecond}/s lag ${it.lag} idle ${it.idleSinceMs}`)
+  return uses.map(
+    it =>
+      `${it.application} ${it.does} ${it.topic} ${it.perSecond}/s lag ${it.total && knownRecords(it.total)} idle ${it.idleSinceMs}`,
+  )
 }
 
 it('shows only groups for remote clusters', () => {
   expect(buildApplicationMap({ topics, groupProgress: [reading('billing', 'orders')], traffic: undefined })).toEqual({
     applications: [{ id: 'group billing', name: 'billing', isGroup: true, clients: [] }],
-    uses: [
-      { application: 'group billing', does: 'reads', topic: 'orders', perSecond: 1, total: toLag(7), lag: 7, idleSinceMs: null },
-    ],
+    uses: [{ application: 'group billing', does: 'reads', topic: 'orders', perSecond: 1, total: toLag(7), idleSinceMs: null }],
   })
 })
 

@@ -80,10 +80,9 @@ describe('a topic as a table', () => {
     put(0, 'b', '1')
     put(0, 'c', 'key:*a*')
     put(0, 'c', '2')
-    const { rows, progress } = await page({ filter: { kind: 'query', text: 'key:*a*' }, skipsOtherKeys: true })
+    const { rows, progress } = await page({ filter: { kind: 'query', text: 'key:*a*' } })
     expect(rows.map(brief)).toEqual(['a=1 ×1 present'])
     expect(progress.keys).toBe(2)
-    expect((await page({ filter: { kind: 'query', text: 'key:*a*' } })).progress.keys).toBe(3)
   })
 
   it('shows the state as of an inclusive offset, shared or per partition', async () => {

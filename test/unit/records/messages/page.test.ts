@@ -76,15 +76,13 @@ async function readAll(partitions: readonly FakePartition[], direction: 'forward
       : backwardCursor(options, from[partition] ?? 0, 4)
   })
   const pages: RecordRow[][] = []
-  const toCome: number[] = []
   let cut: readonly number[] = from
   for (;;) {
     const page = await readRecordPage(cursors, { direction, from: cut, anchor: from, count, bytesMax: 1e6, read }, decoding)
     pages.push([...page.rows])
-    toCome.push(page.partitionsToCome ?? 0)
     expect(page.rows.length).toBeLessThanOrEqual(count)
     cut = direction === 'forward' ? page.end : page.start
-    if (direction === 'forward' ? page.atEnd : page.atStart) return { pages, cut, toCome }
+    if (direction === 'forward' ? page.atEnd : page.atStart) return { pages, cut }
   }
 }
 
@@ -126,12 +124,11 @@ describe('pages of records', () => {
       await fc.assert(
         fc.asyncProperty(fc.array(partition, { minLength: 1, maxLength: 6 }), async all => {
           const partitions = all.map(({ firstMs, count }) => partitionAt(Array.from({ length: count }, (_, at) => firstMs + at)))
-          const { pages, toCome } = await readAll(partitions, direction, 200)
+          const { pages } = await readAll(partitions, direction, 200)
           const next = partitions.map(
             (log, partition) => `${partition}-${(direction === 'forward' ? log.records[0] : log.records.at(-1))?.offset}`,
           )
           expect(positionsOf(pages[0] ?? [])).toEqual(expect.arrayContaining(next))
-          expect(toCome[0]).toBe(0)
         }),
         { numRuns: 40 },
       )
@@ -163,10 +160,9 @@ describe('pages of records', () => {
     )
   })
 
-  it('report how many partitions have no row yet, and start the next page with those', async () => {
+  it('start the next page with the partitions that have no row yet', async () => {
     const partitions = Array.from({ length: 500 }, (_, partition) => partitionAt([1_000 + partition, 2_000 + partition]))
-    const { pages, toCome } = await readAll(partitions, 'backward', 200)
-    expect(toCome.slice(0, 4)).toEqual([300, 100, 0, 0])
+    const { pages } = await readAll(partitions, 'backward', 200)
     expect(new Set(pages.slice(0, 3).flatMap(rows => rows.map(row => row.partition))).size).toBe(500)
   })
 

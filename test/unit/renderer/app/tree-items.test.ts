@@ -32,7 +32,6 @@ const group = (name: string, totalLag: number, lagMs: number | null): GroupSumma
   coordinatorId: 1,
   topics: [],
   lag: toLag(totalLag),
-  totalLag,
   worstLag: null,
   lagGrowthPerSecond: 0,
   lagMs,

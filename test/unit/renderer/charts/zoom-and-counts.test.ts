@@ -32,7 +32,7 @@ it('treats a cluster as idle only if it has no traffic and no lag', () => {
 it('leaves a gap in the stored lag where nothing was sampled', () => {
   const lag = toLag(5)
   const samples = [{ atMs: 0 }, { atMs: 300_000 }, { atMs: 900_000, gapSinceMs: 300_000 }, { atMs: 915_000 }]
-  const stored = toStoredLagPoints(samples.map(it => ({ ...it, lag, totalLag: 5 })))
+  const stored = toStoredLagPoints(samples.map(it => ({ ...it, lag })))
   const joinAt = (atMs: number) => withStoredLag([{ atMs, value: 7 }], stored).map(({ value }) => value)
   expect(joinAt(910_000)).toEqual([5, 5, null, 5, 7])
   expect(joinAt(2_000_000)).toEqual([5, 5, null, 5, 5, null, 7])

@@ -17,7 +17,6 @@ import { formatCatchUp, formatGroupState } from '../../../../src-renderer/featur
 const sample = (atMs: number, ...lags: (number | null)[]): LagSample => ({
   atMs,
   lag: sumLags(lags.map(toLag)),
-  totalLag: lags.reduce<number>((sum, lag) => sum + (lag ?? 0), 0),
   lagMs: null,
   committedPerSecond: null,
   appendedPerSecond: 1,

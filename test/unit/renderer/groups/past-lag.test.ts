@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { toEstimate, toLag } from '../../../../src-main/contract/lag.ts'
+import { knownRecords, toEstimate, toLag } from '../../../../src-main/contract/lag.ts'
 import type { GroupDetail, LagSample } from '../../../../src-main/contract/views/groups.ts'
 import type { PastOmission } from '../../../../src-main/contract/views/past-lag.ts'
 import { chartRows } from '../../../../src-renderer/charts/chart-rows.ts'
@@ -17,7 +17,6 @@ const range = { fromMs: 0, toMs: 300_000 }
 const sample = (second: number, lag: number | null): LagSample => ({
   atMs: second * 1_000,
   lag: toLag(lag),
-  totalLag: lag,
   lagMs: null,
   committedPerSecond: 0,
   appendedPerSecond: 7,
@@ -205,7 +204,7 @@ it('adds up lines with different times, each only while it is known', () => {
 it('draws the rebuilt part of the last five minutes in a sparkline', () => {
   const partitions = [{ topic: 't', partition: 0 }]
   const withLags = (...samples: LagSample[]) => ({
-    ...history(...samples.map(it => ({ ...it, lags: [it.totalLag] }))),
+    ...history(...samples.map(it => ({ ...it, lags: [knownRecords(it.lag)] }))),
     partitions,
   })
   const detail = { partitions, members: [], summary: {} } as unknown as GroupDetail

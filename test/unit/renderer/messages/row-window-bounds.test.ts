@@ -32,9 +32,7 @@ function pageFrom(from: PageBoundary, direction: 'forward' | 'backward', count: 
     atStart: (direction === 'forward' ? from : reached).every(offset => offset === 0),
     atEnd: (direction === 'forward' ? reached : from).every((offset, index) => offset === ends[index]),
     endOffsets: ends,
-    missing: [],
     coverage: { gaps: [] },
-    scannedRecords: rows.length,
     tookMs: 1,
   }
 }

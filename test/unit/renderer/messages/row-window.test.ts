@@ -34,9 +34,7 @@ function topicOf(length: number) {
       atStart: start === 0,
       atEnd: end === length,
       endOffsets: cutAt(length),
-      missing: [],
       coverage: { gaps: [] },
-      scannedRecords: 0,
       tookMs: 0,
     }
   }

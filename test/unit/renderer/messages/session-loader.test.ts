@@ -59,9 +59,7 @@ function main(end: number) {
         atStart: start === 0,
         atEnd: to === state.end,
         endOffsets: [state.end],
-        missing: [],
         coverage: { gaps: state.missingNext.splice(0).map(detail => createGap('unreachable', { partitions: [0], detail })) },
-        scannedRecords: rows.length,
         tookMs: 1,
       }
     },

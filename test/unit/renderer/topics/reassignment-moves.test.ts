@@ -39,8 +39,7 @@ describe('manually entered replicas', () => {
 
   it('take precedence over the plan, and partitions in neither stay as they are', () => {
     const plan = {
-      moves: [{ topic: 't', partition: 0, from: [1, 2], to: [1, 3], bytesToMove: 100 }],
-      bytesToMove: 100,
+      moves: [{ topic: 't', partition: 0, from: [1, 2], to: [1, 3] }],
       unchanged: 1,
     }
     const planned = buildMoveLines(partitions, plan, new Map(), [1, 2, 3])

@@ -28,12 +28,10 @@ describe('topic list rows', () => {
     const lags = toLags({
       topic: 'a',
       groupCount: 2,
-      worstLag: 7,
-      worstGroup: 'g',
-      readers: [{ group: 'g', total: toLag(7), lag: 7, lagMs: 0 }],
+      readers: [{ group: 'g', total: toLag(7), lagMs: 0 }],
     })
     expect(buildTopicRows(topics, lags, true).map(row => [row.topic.name, row.groupCount, row.slowestGroups])).toEqual([
-      ['a', 2, [{ group: 'g', total: toLag(7), lag: 7, lagMs: 0 }]],
+      ['a', 2, [{ group: 'g', total: toLag(7), lagMs: 0 }]],
       ['__consumer_offsets', 0, []],
     ])
   })
@@ -50,13 +48,13 @@ describe('topic list rows', () => {
     const topics = [topic('a')]
     const rowWith = (lag: number) => {
       const readers = [
-        { group: 'slow', total: toLag(9), lag: 9, lagMs: 0 },
-        { group: 'quick', total: toLag(lag), lag, lagMs: 0 },
+        { group: 'slow', total: toLag(9), lagMs: 0 },
+        { group: 'quick', total: toLag(lag), lagMs: 0 },
       ]
-      return buildTopicRows(topics, toLags({ topic: 'a', groupCount: 2, worstLag: 9, worstGroup: 'slow', readers }), false)[0]
+      return buildTopicRows(topics, toLags({ topic: 'a', groupCount: 2, readers }), false)[0]
     }
     const first = rowWith(1)
     expect(rowWith(1)).toBe(first)
-    expect(rowWith(2)?.slowestGroups[1]?.lag).toBe(2)
+    expect(rowWith(2)?.slowestGroups[1]?.total).toEqual(toLag(2))
   })
 })

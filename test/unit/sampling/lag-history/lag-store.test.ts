@@ -3,7 +3,7 @@ import { readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { formatLag } from '../../../../src-main/shared/wording/lag-text.ts'
-import { type Lag, toLag } from '../../../../src-main/contract/lag.ts'
+import { knownRecords, unknownLag, type Lag, toLag } from '../../../../src-main/contract/lag.ts'
 import { limitPartitions } from '../../../../src-main/shared/lag-partitions.ts'
 import { dayMs, hourMs, minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { createGroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
@@ -35,9 +35,9 @@ describe('the lag history', () => {
     const history = await second.read('g', always)
     expect(history.partitions).toEqual(count(2).map(nameOfPartition))
     expect(history.samples).toMatchObject([
-      { atMs: noon, totalLag: 12, lags: [5, 7], lagMs: 1_500, committedPerSecond: 12.25, appendedPerSecond: null },
-      { atMs: noon + 60_000, totalLag: 14, lags: [6, 8] },
-      { atMs: noon + 130_000, totalLag: 1, lags: [1, null], gapSinceMs: noon + 60_000 },
+      { atMs: noon, lag: { records: 12 }, lags: [5, 7], lagMs: 1_500, committedPerSecond: 12.25, appendedPerSecond: null },
+      { atMs: noon + 60_000, lag: { records: 14 }, lags: [6, 8] },
+      { atMs: noon + 130_000, lag: { records: 1 }, lags: [1, null], gapSinceMs: noon + 60_000 },
     ])
     expect(history.restartsAtMs).toEqual([noon, noon + 120_000])
     expect((await second.read('g', { fromMs: noon + 1, toMs: noon + 100_000 })).samples).toHaveLength(1)
@@ -104,7 +104,10 @@ describe('limits', () => {
     const readThinned = async (group: string) => (await store.read(group, always)).samples.map(it => it.isTotalOnly ?? false)
     expect(await readThinned('small')).toEqual([false, false, false, false, false])
     expect(await readThinned('large')).toEqual([false, true, false, true, false])
-    expect((await store.read('large', always)).samples[1]).toMatchObject({ totalLag: 28_680, lags: count(240).map(() => null) })
+    expect((await store.read('large', always)).samples[1]).toMatchObject({
+      lag: { records: 28_680 },
+      lags: count(240).map(() => null),
+    })
   })
 
   it('list only the partitions with the highest lag of a huge group, stored or live', async () => {
@@ -114,7 +117,7 @@ describe('limits', () => {
     const samples = stored.samples.map(it => ({ ...it, lags: count(6_000) }))
     const live = limitPartitions({ group: 'g', partitions: count(6_000).map(nameOfPartition), samples, restartsAtMs: [] })
     for (const { omittedPartitions, partitions, samples } of [stored, live]) {
-      expect([omittedPartitions, samples[0]?.totalLag]).toEqual([1_000, 17_997_000])
+      expect([omittedPartitions, knownRecords(samples[0]?.lag ?? unknownLag)]).toEqual([1_000, 17_997_000])
       deepStrictEqual(
         samples[0]?.lags.map(lag => nameOfPartition(lag ?? -1)),
         partitions,
@@ -127,7 +130,7 @@ describe('limits', () => {
     const store = await createHistoryFolder().open(noon)
     for (const step of count(2_100)) store.poll(noon + step * 15_000, { g: [step === 777 ? 99 : 1] })
     const { samples, isDownsampled } = await store.read('g', always)
-    expect([samples.length <= 2_000, samples.some(it => it.totalLag === 99), isDownsampled]).toEqual([true, true, true])
+    expect([samples.length <= 2_000, samples.some(it => knownRecords(it.lag) === 99), isDownsampled]).toEqual([true, true, true])
     expect((await store.read('g', { fromMs: noon, toMs: noon + hourMs })).isDownsampled).toBeUndefined()
   })
 
@@ -197,7 +200,7 @@ describe('retention', () => {
     store.poll(todayMs + minuteMs, { g: [15] })
     await store.settled()
     const samples = await (await open(todayMs + hourMs)).total('g', { fromMs: noon, toMs: todayMs + dayMs, max: 100 })
-    expect([samples.map(it => it.totalLag), problems]).toEqual([count(16), []])
+    expect([samples.map(it => knownRecords(it.lag)), problems]).toEqual([count(16), []])
   })
 
   it('keeps both runs, in order, if the clock goes back into a day that is downsampled already', async () => {
@@ -205,7 +208,7 @@ describe('retention', () => {
     store.poll(noon - minuteMs, { g: [50] })
     store.poll(noon + 3 * dayMs - hourMs, { g: [60] })
     await store.settled()
-    expect((await store.total('g', always)).map(it => it.totalLag)).toEqual([50, 0, 1, 2, 60, 3])
+    expect((await store.total('g', always)).map(it => knownRecords(it.lag))).toEqual([50, 0, 1, 2, 60, 3])
   })
 
   it('goes on writing at once if the clock goes back a little', async () => {

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest'
 import { dayMs, hourMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { LagHistory, Stall } from '../../../../src-main/contract/views/groups.ts'
 import type { TimelineLag } from '../../../../src-main/contract/views/timeline.ts'
-import { createHistoryFolder } from '../../../helpers/data/lag-history.ts'
+import { withTotalLags, createHistoryFolder } from '../../../helpers/data/lag-history.ts'
+import { knownRecords } from '../../../../src-main/contract/lag.ts'
 
 const midnight = Date.parse('2026-11-21T00:00:00Z')
 const period = { fromMs: midnight - hourMs, toMs: midnight + hourMs, max: 5_000 }
@@ -34,13 +35,13 @@ describe.each(['0.2.0', '0.3.0'])('the lag history of %s', release => {
     expect(readdirSync(folder)).toEqual(['v2'])
     const store = await open(midnight + 5 * dayMs)
     for (const { samples, ...history } of expected.histories) {
-      const actual = await store.read(history.group, period)
+      const actual = withTotalLags(await store.read(history.group, period))
       // Zeros that the release did not store are filled in.
-      const stored = actual.samples.filter(it => it.totalLag !== 0 || samples.some(({ atMs }) => atMs === it.atMs))
+      const stored = actual.samples.filter(it => knownRecords(it.lag) !== 0 || samples.some(({ atMs }) => atMs === it.atMs))
       const rounded = samples.map(it => ({ ...it, lagMs: it.lagMs === null ? null : Math.round(it.lagMs) }))
       expect({ ...actual, samples: stored }).toMatchObject({ ...history, samples: rounded })
     }
-    expect(await store.total(null, period)).toMatchObject(expected.total)
+    expect(withTotalLags(await store.total(null, period))).toMatchObject(expected.total)
     for (const stall of expected.stalls) expect(await store.stalls(stall.group, period)).toEqual([stall])
     expect(expected.stalls).not.toEqual([])
     expect(problems).toEqual([])

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { decodePartitionLags, decodePartitionList } from '../../../../src-main/sampling/lag-history/series-codec.ts'
-import { createHistoryFolder, type TestStore } from '../../../helpers/data/lag-history.ts'
+import { withTotalLags, createHistoryFolder, type TestStore } from '../../../helpers/data/lag-history.ts'
 
 const period = { fromMs: Date.parse('2026-11-17T00:00:00Z'), toMs: Date.parse('2026-11-21T13:00:00Z'), max: 5_000 }
 
@@ -33,11 +33,13 @@ async function readRebuilt(store: TestStore) {
 // It has peaks, samples and a journal, with stalls, gaps and unknown lags.
 it('reads from the lag history of 0.4.0 what that release read', async () => {
   const { store, problems, results } = await openReleased('0.4.0')
-  expect({
-    histories: [await store.read('billing', period), await store.read('idle', period)],
-    total: await store.total(null, period),
-    stalls: await store.stalls('billing', period),
-  }).toMatchObject(results)
+  expect(
+    withTotalLags({
+      histories: [await store.read('billing', period), await store.read('idle', period)],
+      total: await store.total(null, period),
+      stalls: await store.stalls('billing', period),
+    }),
+  ).toMatchObject(results)
   expect(problems).toEqual([])
 })
 
@@ -48,7 +50,7 @@ it('reads the rebuilt lag and the lower bounds of time lag that 0.5.0 stored', a
   const released = results as { history: object; rebuilt: { samples: { lag: { kind: string; isPartial?: boolean } }[] }[] }
   for (const { lag } of released.rebuilt.flatMap(it => it.samples))
     Object.assign(lag, { kind: 'estimated' }, lag.kind === 'at-least' && { isPartial: true })
-  expect({ history: await store.read('billing', period), rebuilt }).toMatchObject(released)
+  expect(withTotalLags({ history: await store.read('billing', period), rebuilt })).toMatchObject(released)
   expect(problems).toEqual([])
 })
 

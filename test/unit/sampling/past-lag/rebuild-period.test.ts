@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { pickOne, randomWholeNumber, seededRandom } from '../../../../src-main/base/random.ts'
-import { isComplete } from '../../../../src-main/contract/lag.ts'
+import { knownRecords, unknownLag, isComplete } from '../../../../src-main/contract/lag.ts'
 import type { CommitStep } from '../../../../src-main/sampling/past-lag/commits/group-past.ts'
 import { PastLog } from '../../../../src-main/sampling/past-lag/end-offsets/past-log.ts'
 import { markSkips } from '../../../../src-main/sampling/past-lag/past-skips.ts'
@@ -64,7 +64,7 @@ describe('with punctual producers', () => {
 
   it('samples all phases of the commit interval, with steady rates', async () => {
     const { samples } = await createModel(produce()).rebuild()
-    expect(new Set(samples.map(it => it.totalLag))).toEqual(new Set([0, 1, 2, 3, 4]))
+    expect(new Set(samples.map(it => knownRecords(it.lag)))).toEqual(new Set([0, 1, 2, 3, 4]))
     expect(new Set(samples.flatMap(it => [it.committedPerSecond, it.appendedPerSecond]))).toEqual(new Set([1]))
   })
 
@@ -176,7 +176,7 @@ describe('with punctual producers', () => {
   it.for([true, false])('sees no stall in a last transaction marker (readable: %s)', async isReadable => {
     const model = createModel([{ appended: 10 }, { appended: 11, isMarker: true }], healthy, { isReadable })
     const { at, reasons } = await model.rebuild()
-    expect([at(500)?.totalLag, at(500)?.lagMs, reasons]).toEqual([1, isReadable ? 0 : null, []])
+    expect([knownRecords(at(500)?.lag ?? unknownLag), at(500)?.lagMs, reasons]).toEqual([1, isReadable ? 0 : null, []])
   })
 
   it('gives a lower bound while a leader is down', async () => {
@@ -248,7 +248,7 @@ describe('a healthy group gets no invented backlog', () => {
 
   it('and keeps the points around a fault', async () => {
     const { at } = await createModel(heldUp).rebuild()
-    expect([at(150)?.totalLag, at(300)?.totalLag]).toEqual([3, 3])
+    expect([knownRecords(at(150)?.lag ?? unknownLag), knownRecords(at(300)?.lag ?? unknownLag)]).toEqual([3, 3])
   })
 })
 
@@ -414,7 +414,7 @@ describe('wrong timestamps', () => {
       produce(time => time === 100.5 && { timestamp: 9_000 }),
       [-50],
     ).rebuild()
-    expect([at(300)?.totalLag, omissions.at(-1)?.message]).toEqual([
+    expect([knownRecords(at(300)?.lag ?? unknownLag), omissions.at(-1)?.message]).toEqual([
       null,
       expect.stringContaining('had timestamps in the future'),
     ])
@@ -422,7 +422,7 @@ describe('wrong timestamps', () => {
 
   it('are not blamed for a commit past the end', async () => {
     const { at, omissions } = await createModel(produce(), [], { steps: [[{ atMs: toMs(-20), offset: 300 }]] }).rebuild()
-    expect([at(100)?.totalLag, at(400)?.totalLag, omissions[0]?.message]).toEqual([
+    expect([knownRecords(at(100)?.lag ?? unknownLag), knownRecords(at(400)?.lag ?? unknownLag), omissions[0]?.message]).toEqual([
       null,
       201,
       expect.stringContaining('past the end'),
@@ -431,7 +431,7 @@ describe('wrong timestamps', () => {
 
   it('hide only the period that one record from the future overshadows', async () => {
     const { at } = await createModel(produce(time => time === 100.5 && { timestamp: 200 })).rebuild()
-    expect([50, 150, 250].map(time => at(time)?.totalLag)).toEqual([3, null, 3])
+    expect([50, 150, 250].map(time => knownRecords(at(time)?.lag ?? unknownLag))).toEqual([3, null, 3])
   })
 
   it('do not give a produce rate of 0 where the sampler saw traffic', async () => {

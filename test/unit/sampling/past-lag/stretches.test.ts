@@ -19,7 +19,7 @@ const parse = (line: string): LagSample[] =>
     const totalLag = character === '?' ? null : Number(character)
     const gap = line[index - 1] === ' ' && { gapSinceMs: 0 }
     const rates = { committedPerSecond: null, appendedPerSecond: null }
-    return { atMs: index * stepMs, lag: toLag(totalLag), totalLag, lagMs: null, ...rates, lags: [totalLag], ...gap }
+    return { atMs: index * stepMs, lag: toLag(totalLag), lagMs: null, ...rates, lags: [totalLag], ...gap }
   })
 
 const format = (samples: readonly StoredSample[]): string =>

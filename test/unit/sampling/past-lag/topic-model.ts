@@ -5,6 +5,7 @@ import type { CommitStep, GroupPast } from '../../../../src-main/sampling/past-l
 import type { LogProbe, TopicSettings } from '../../../../src-main/sampling/past-lag/log-probe.ts'
 import { rebuildPeriod } from '../../../../src-main/sampling/past-lag/rebuild-period.ts'
 import { findWaitingRecords } from '../../../../src-main/sampling/past-lag/waiting-records.ts'
+import { knownRecords } from '../../../../src-main/contract/lag.ts'
 
 /** All times of the model are in seconds. */
 export interface ModelRecord {
@@ -77,7 +78,7 @@ export class TopicModel {
       omissions,
       ...found,
       reasons: [...new Set(omissions.map(it => it.reason))],
-      peak: Math.max(0, ...samples.map(it => it.totalLag ?? 0)),
+      peak: Math.max(0, ...samples.map(it => knownRecords(it.lag) ?? 0)),
       at: (time: number) => samples.find(it => it.atMs === toMs(time)),
     }
   }
@@ -92,7 +93,7 @@ export class TopicModel {
       const lags = this.readTruth(time).map(it => it.lag)
       const lag = { kind: 'exact', records: lags.reduce((sum, it) => sum + it) } as const
       const appendedPerSecond = (sumEnds(time) - sumEnds(time - 10)) / 10
-      return { atMs: toMs(time), lags, lag, totalLag: lag.records, lagMs: null, committedPerSecond: null, appendedPerSecond }
+      return { atMs: toMs(time), lags, lag, lagMs: null, committedPerSecond: null, appendedPerSecond }
     })
     const partitions = this.logs.map((_, partition) => ({ topic, partition }))
     const sampled: LagHistory = { group: 'billing', partitions, samples, restartsAtMs: [] }
