@@ -77,23 +77,18 @@ export interface BaselineOptions {
   readonly topics?: boolean
 }
 
-export interface RecordToProduce {
+export interface ProduceInput {
   readonly key?: string | Uint8Array | null
   /** Null is a tombstone. */
   readonly value: string | Uint8Array | null
-  readonly headers?: readonly { readonly key: string; readonly value: string | Uint8Array | null }[]
+  /** A list, or an object with an array for a name that occurs more than once. */
+  readonly headers?:
+    | readonly { readonly key: string; readonly value: string | Uint8Array | null }[]
+    | Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>
   /** Default: chosen as by Kafka's Java client. */
   readonly partition?: number
   /** Default: now. */
   readonly timestampMs?: number
-}
-
-/** What `produce` accepts. It is a separate type so that programs can read the headers of a `RecordToProduce` as a list. */
-export interface ProduceInput extends Omit<RecordToProduce, 'headers'> {
-  /** A list, or an object with an array for a name that occurs more than once. */
-  readonly headers?:
-    | NonNullable<RecordToProduce['headers']>
-    | Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>
 }
 
 export interface SchemaChoice {
