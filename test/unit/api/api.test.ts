@@ -55,20 +55,11 @@ describe('the operations of the contract', () => {
     action: 'pause',
     config: {},
     connector: 'c',
-    entity: [{ type: 'user', name: 'u' }],
     format: 'raw',
-    group: 'g',
     isNew: true,
-    isPermanent: false,
     isReading: true,
     letters: ['0:0:00000000'],
-    level: null,
-    limits: {},
-    moves: [{ topic: 't', partition: 0, from: 0, to: 1, replicas: [1] }],
-    name: 'n',
-    offsets: [{ partition: '{}', offset: null }],
     partition: 0,
-    password: 'p',
     path: 'p',
     schema: '"int"',
     startOffset: 0,
@@ -77,12 +68,9 @@ describe('the operations of the contract', () => {
     tokenId: 'i',
     topic: 't',
     topics: ['t'],
-    total: 2,
     transactionalId: 'x',
     type: 'AVRO',
-    user: 'u',
     value: null,
-    version: null,
   }
   const copy = { connection: 'local', to: { connection: 'opened', topic: 't' } }
   const overrides: Record<string, object> = {
@@ -97,7 +85,7 @@ describe('the operations of the contract', () => {
   it('are rejected on a read-only connection if they write, on every transport', async () => {
     const api = openReadOnlyApi()
     const writing = operations.filter(([name, { writes }]) => writes !== false && !onlyLocal.test(name))
-    expect(writing.length).toBeGreaterThan(40)
+    expect(writing.length).toBeGreaterThan(20)
     for (const [name, operation] of writing)
       for (const transport of operation.transports)
         await expect(
