@@ -49,7 +49,7 @@ export interface AuditEntry {
   readonly atMs: number
   readonly connection: string
   readonly connectionName: string
-  /** The name in the contract, such as `topics.delete`. For a single request, its Kafka API or HTTP method. */
+  /** The name of the operation or the kind of change, such as `topics.delete`. For a single request, its Kafka API or HTTP method. */
   readonly call: string
   /** What was changed: `topic orders`, `group billing (3 partitions)`. */
   readonly target: string
