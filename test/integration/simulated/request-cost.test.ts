@@ -166,7 +166,7 @@ it('the client map returns the groups with the highest lag, counts the others, a
       expect(whole).toEqual({ applications: 21, usedTopics: 30, omittedUses: 47 })
     })
     expect(await load('APP-3')).toMatchObject({ uses: [{ topic: 'events-0', total: { records: 4 } }], whole: { omittedUses: 0 } })
-    expect(await load('events-29')).toMatchObject({ applications: [{ name: 'archiver' }], uses: [{ lag: 900 }] })
+    expect(await load('events-29')).toMatchObject({ applications: [{ name: 'archiver' }], uses: [{ total: { records: 900 } }] })
   })
 })
 
