@@ -104,6 +104,23 @@ describe('settings that several processes have open', () => {
   })
 })
 
+it('two commands that check a stopped directory at the same time both find it unused', async () => {
+  const folder = dirname(newPath())
+  writeFileSync(join(folder, '.lock'), '')
+  const module = pathToFileURL(await asJavaScript('src-main/cli/own/project/project-process.ts')).href
+  const script = `
+    import { isDirectoryInUse } from ${JSON.stringify(module)}
+    process.stdout.write('ready')
+    process.stdin.once('data', () => process.exit(Array.from({ length: 5 }, () => isDirectoryInUse(process.argv.at(-1))).filter(Boolean).length))`
+  const commands = [1, 2].map(() =>
+    spawn(process.execPath, ['--input-type=module', '-e', script, '--', folder], { stdio: ['pipe', 'pipe', 'inherit'] }),
+  )
+  await Promise.all(commands.map(command => once(command.stdout, 'data')))
+  const ended = commands.map(command => once(command, 'exit'))
+  for (const command of commands) command.stdin.write('go')
+  expect((await Promise.all(ended)).map(([status]) => status as number)).toEqual([0, 0])
+})
+
 it('settings that an older release has renamed to .bad come back once, merged with what was saved since', () => {
   const path = newPath()
   const aside = { version: 1, theme: 'dark', density: 'compact', timeZone: 'UTC', window: {}, profiles: [oauth, plain] }

@@ -6,6 +6,7 @@ import { printStackInDevelopment } from '../../../base/process/development.ts'
 import { messageOf, printError } from '../../../base/process/process-end.ts'
 import { findProjectFile, findProjectFileIn, projectFileName } from '../../../settings/project/find-project.ts'
 import { runningFileOf } from '../../../settings/running-file.ts'
+import { withSettingsLock } from '../../../settings/shared-value.ts'
 import {
   NotRunningFailure,
   readRunningFile,
@@ -38,12 +39,15 @@ export const lockStart = (dataDirectory: string) => lockFile(join(dataDirectory,
 export const hasBeenStarted = (dataDirectory: string): boolean =>
   existsSync(join(dataDirectory, '.lock')) || existsSync(runningFileOf(dataDirectory))
 
-/** Call this only with the start lock: the check takes the directory's lock for a moment, which would make a start fail. */
+/** The check takes the directory's lock for a moment, which makes a start fail unless the caller has the start lock. */
 export function isDirectoryInUse(dataDirectory: string): boolean {
   if (!hasBeenStarted(dataDirectory)) return false
-  const lock = lockFile(join(dataDirectory, '.lock'))
-  lock?.release()
-  return lock === undefined
+  // Checks take turns, or one would mistake another for a running cluster.
+  return withSettingsLock(dataDirectory, () => {
+    const lock = lockFile(join(dataDirectory, '.lock'))
+    lock?.release()
+    return lock === undefined
+  })
 }
 
 /** Resolves to undefined if no process responds. */
