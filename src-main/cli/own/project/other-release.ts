@@ -8,8 +8,12 @@ import type { ServeOptions } from '../../../startup/serve-options.ts'
 import { isNewer } from '../../../base/process/installation.ts'
 import { printError } from '../../../base/process/process-end.ts'
 import { readRunningFile, undefinedOnError } from '../../connection/control-client.ts'
+import { CommandFailure } from '../../shell/failure.ts'
 import { parseUpOptions } from '../program-options.ts'
 import { callProjectProcess, isDirectoryInUse, pollIntervalMs, silenceMaxMs, silentProcessFailure } from './project-process.ts'
+
+/** This release does not publish its version, and cannot compare its cluster with the file. */
+const firstProjectVersion = '0.5.0'
 
 /**
  * Stops a detached cluster of an older release, and returns the arguments that start it again. For any other release or process, it only
@@ -21,8 +25,9 @@ export async function stopOlderRelease(
   args: readonly string[],
 ): Promise<readonly string[] | undefined> {
   const { dataDirectory } = options
-  const version = undefinedOnError(() => readRunningFile(dataDirectory).version)
-  if (version === undefined || version === ownVersion) return undefined
+  const running = undefinedOnError(() => readRunningFile(dataDirectory))
+  if (running === undefined || running.version === ownVersion) return undefined
+  const { version = firstProjectVersion } = running
   const withoutTimeout = { signal: new AbortController().signal }
   const status = (await callProjectProcess(dataDirectory, { name: 'project.describe' }, withoutTimeout)) as
     | ProjectStatus
@@ -34,7 +39,9 @@ export async function stopOlderRelease(
     const advice = isOlder
       ? 'To update the cluster, restart the app or the command that is running it.'
       : 'Update this installation.'
-    printError(`The cluster is running Brokerbench ${version}, but this command is ${ownVersion}. ${advice}`)
+    const message = `The cluster is running Brokerbench ${version}, but this command is ${ownVersion}. ${advice}`
+    if (version === firstProjectVersion) throw new CommandFailure(message)
+    printError(message)
     return undefined
   }
   // A mistake in a schema or a seed is reported while the cluster is still running.
