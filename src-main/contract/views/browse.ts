@@ -38,8 +38,7 @@ export interface BrowseOutcome {
 
 export interface ScanProgress extends ScanSize {
   readonly scanned: number
-  /** Missing if the app is of an older version. */
-  readonly matches?: number
+  readonly matches: number
 }
 
 /** What the `browse` command reports after its lines. */

@@ -6,7 +6,7 @@ import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
 import { clientName } from '../../diagnosis/libraries.ts'
 
-/** A use that is still being filled in. Its lag is in `total`, from which `build` derives the deprecated number `lag`. */
+/** A use that is still being filled in. */
 export type MutableTopicUse = { -readonly [Name in keyof TopicUse]: TopicUse[Name] }
 type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 
