@@ -3,13 +3,13 @@ import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import type { CallContext, Dispatcher } from '../../base/calls/handlers.ts'
 import { parseInput } from '../../base/calls/parse-input.ts'
 import { findWriteTarget } from '../../base/calls/writes.ts'
-import { badInput, toFailure } from '../../base/failures.ts'
+import { badInput, refused, toFailure } from '../../base/failures.ts'
 import { discardPathSync } from '../../base/files/file-operations.ts'
 import { watched } from '../../base/scheduling/watch.ts'
 import { contract, type ParsedOf } from '../../contract/contract.ts'
-import { type Coverage, findFailingGaps, fullCoverage } from '../../contract/coverage.ts'
 import { type Failure, FailureError } from '../../contract/failure.ts'
 import type { TaskReport, TaskRequest, TaskUpdate } from '../../contract/views/tasks.ts'
+import { findCheckpoint, hasLeftOutRecords, type LastReport, type TransferInput } from '../../shared/task-results.ts'
 import { describeFailure } from '../../shared/wording/failure-text.ts'
 import { streamBulkChange } from './bulk-change.ts'
 import type { RunningWork, WorkHandle, WorkNotice } from './running-work.ts'
@@ -50,6 +50,8 @@ interface Task {
   report: TaskReport
 }
 
+type ResumeInput = TransferInput & { readonly run?: string }
+
 export class Tasks {
   readonly #options: TasksOptions
   readonly #tasks = new Map<string, Task>()
@@ -63,6 +65,7 @@ export class Tasks {
   start({ id, ...request }: ParsedOf<'tasks.start'>): void {
     if (this.#tasks.has(id)) throw badInput(`the id ${id} is already in use by another task`)
     const input: unknown = parseInput(contract[request.name].input, request.input)
+    this.#requireLatestCheckpoint(request)
     const kind: TaskKind<unknown, unknown> = taskKinds[request.name]
     const stop = new AbortController()
     const work = this.#options.work.begin({ title: request.title, advice: kind.advice, stop: () => abort(stop) })
@@ -108,6 +111,20 @@ export class Tasks {
         sentReports.set(task, report)
         return { id, ...(sentReport === undefined && { request }), ...(sentReport !== report && { report }) }
       })
+  }
+
+  /** Another window may have resumed the transfer meanwhile. Resuming from an older checkpoint would duplicate records. */
+  #requireLatestCheckpoint({ name, input }: TaskRequest): void {
+    const { run, continueFrom } = input as ResumeInput
+    if (continueFrom === undefined) return
+    const kind = name === 'transfer.copy' ? 'copy' : 'import'
+    const [, latest] = [...this.#tasks].findLast(([id, task]) => ((task.input as ResumeInput).run ?? id) === run) ?? []
+    const checkpoint =
+      latest !== undefined && latest.report.phase !== 'running' && isResumable(latest)
+        ? findCheckpoint(kind, latest.request.input as ResumeInput, latest.report.progress as LastReport | null)
+        : undefined
+    if (JSON.stringify(checkpoint) !== JSON.stringify(continueFrom))
+      throw refused(`this ${kind} was resumed or discarded elsewhere. Check the target topic before you start over`)
   }
 
   async #run(task: Task, work: WorkHandle, callInput: unknown): Promise<void> {
@@ -165,8 +182,10 @@ export class Tasks {
   }
 }
 
-const needsResumeFile = ({ resumePath, report: { phase, failure, isDismissed } }: Task): boolean =>
-  resumePath !== undefined && phase !== 'done' && failure?.reason !== 'CLUSTER_REPLACED' && !isDismissed
+const needsResumeFile = (task: Task): boolean => task.resumePath !== undefined && isResumable(task)
+
+const isResumable = ({ report: { phase, failure, isDismissed } }: Task): boolean =>
+  phase !== 'done' && failure?.reason !== 'CLUSTER_REPLACED' && !isDismissed
 
 /** It returns as a failed task, which its dialog offers to resume. `RunningWork` tells the user of its end. */
 function restoreTask({ task, position, path }: StoredTransfer): Task {
@@ -205,8 +224,7 @@ function concludeTask({ request: { title }, input, kind, stop, report: { progres
 
 /** A notice is stored and logged, so it leaves out the failure's message, which can quote a record. */
 function createNotice({ request, kind, report }: Task, { phase, summary }: Ending, isQuitting: boolean): WorkNotice {
-  const coverage = (report.progress as { readonly coverage?: Coverage } | null)?.coverage ?? fullCoverage
-  if (phase === 'done' && findFailingGaps(coverage).length > 0)
+  if (phase === 'done' && hasLeftOutRecords(request.input as TransferInput, report.progress ?? {}))
     return { level: 'warning', title: `${request.title} has left out selected records`, detail: summary.detail }
   if (phase === 'done') return { level: 'info', ...summary }
   if (phase === 'failed')

@@ -139,18 +139,56 @@ it.each(['finished', 'discarded'])('lists a killed copy at each start, until it 
   expect(readdirSync(folder)).toEqual(['local-tasks.json'])
 })
 
+it('resumes a transfer only from its latest checkpoint, and only once', async () => {
+  const { tasks, id, reports } = startApp()
+  const input = { connection: 'local', topic: 'a', path: 'a.jsonl', format: 'jsonl' }
+  const start = (taskId: string, more = {}) =>
+    tasks.start({ id: taskId, name: 'transfer.import', input: { ...input, ...more }, title: 'Importing', context: 'a' })
+  const at = (records: number) => ({
+    keyless: [0],
+    partitionCount: 1,
+    producerId: 1,
+    partitions: [{ partition: 0, records, sum: 0, unsureAfter: null }],
+  })
+  const resumeAt = (records: number) => () => start(randomUUID(), { run: id, continueFrom: at(records) })
+  const rejection = 'this import was resumed or discarded elsewhere'
+  const updates = tasks.watch(new AbortController().signal)
+  const waitForPhase = async (phase: string) => {
+    while ((await updates.next()).value?.at(-1)?.report?.phase !== phase);
+  }
+
+  expect(resumeAt(5)).toThrow(rejection)
+  start(id)
+  tasks.stop(id)
+  reports.end({ done: false, position: at(5) })
+  await waitForPhase('cancelled')
+  expect(resumeAt(4)).toThrow(rejection)
+  resumeAt(5)()
+  expect(resumeAt(5)).toThrow(rejection)
+  await waitForPhase('done')
+  expect(resumeAt(5)).toThrow(rejection)
+})
+
 it('gives no exact count for a transfer with unacknowledged records', () => {
   const position = { partitions: [{ records: 5, unsureAfter: 4 }] }
   expect(taskKinds['transfer.import'].describe({ position } as never, {} as never)).toContain('more may have been written')
 })
 
-it('says at the next start that an export which no window has reported is incomplete', async () => {
+it.each([
+  ['transfer.export', {}, { coverage: { gaps: [{ reason: 'open-transaction' }] } }],
+  [
+    'transfer.export',
+    { rows: { positions: Array.from({ length: 11 }, (_, offset) => ({ partition: 0, offset })), keepsOrder: false } },
+    {},
+  ],
+  ['transfer.copy', {}, { leftOut: [{ reason: 'they are too large', records: 1 }] }],
+] as const)('says at the next start that a %s which no window has reported is incomplete', async (name, options, report) => {
   const { folder, tasks, id, reports, waitForEnd } = startApp()
-  const input = { connection: 'local', topic: 'a', format: 'jsonl', path: 'a.jsonl' }
-  tasks.start({ id, name: 'transfer.export', input, title: 'Exporting a', context: null })
-  reports.end({ done: true, path: 'a.jsonl', records: 10, coverage: { gaps: [{ reason: 'open-transaction' }] } })
+  const target = name === 'transfer.copy' ? { to: { connection: 'local', topic: 'b' } } : { format: 'jsonl', path: 'a.jsonl' }
+  tasks.start({ id, name, input: { connection: 'local', topic: 'a', ...target, ...options }, title: 'It', context: null })
+  reports.end({ done: true, path: 'a.jsonl', records: 10, ...report })
   await waitForEnd()
-  expect(startApp(folder).notices).toEqual(['Exporting a has left out selected records: a.jsonl has 10 records.'])
+  expect(startApp(folder).notices).toEqual([expect.stringMatching(/^It has left out selected records: .*10 records/)])
 })
 
 it('quits although a task does not stop, and does not present its last count as final', async () => {

@@ -12,7 +12,8 @@ import { type AppTask, defineTasks, dismissTask, isTaskShown, showSummary, useAp
 import { formatBytes, formatRate } from '../../../../src-main/shared/text/numbers.ts'
 import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
-import { findFailingGaps, fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
+import { fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
+import { countMissingRows, findCheckpoint, hasLeftOutRecords } from '../../../../src-main/shared/task-results.ts'
 import { describeFailure } from '../../../../src-main/shared/wording/failure-text.ts'
 import { formatListTitle, type ListSource } from '../reading/read-context.ts'
 
@@ -98,13 +99,8 @@ function buildResumeRequest({
 }: TransferRun): Exclude<TransferRequest, { kind: 'export' }> | undefined {
   if (phase === 'running' || phase === 'done' || request.kind === 'export') return undefined
   if (failure?.reason === 'CLUSTER_REPLACED') return undefined
-  if (request.kind === 'import') {
-    const position = progress?.position ?? request.continueFrom
-    return position && { ...request, continueFrom: position }
-  }
-  // `rest` is the position at which a copy has stopped. A copy reports progress before it writes, so without a report nothing was copied.
-  const continueFrom = progress === null ? request.continueFrom : progress.rest
-  return continueFrom && { ...request, continueFrom }
+  const continueFrom = findCheckpoint(request.kind, request, progress)
+  return continueFrom && ({ ...request, continueFrom } as typeof request)
 }
 
 export const canContinue = (run: TransferRun): boolean => buildResumeRequest(run) !== undefined
@@ -153,10 +149,9 @@ function showResult(run: TransferRun): void {
 /** Returns the headline for an export or a copy that has finished without some of its selected records. */
 export function describeShortfall({ phase, request, progress }: TransferRun): string | undefined {
   if (phase !== 'done' || progress === null || request.kind === 'import') return undefined
-  const rowCount = request.kind === 'export' ? (request.rows?.positions.length ?? 0) : 0
-  if (progress.records < rowCount) return words.missingRows(rowCount - progress.records, rowCount)
-  const isIncomplete = findFailingGaps(progress.coverage ?? fullCoverage).length > 0 || describeOmissions(progress).length > 0
-  return isIncomplete ? words.incomplete(words.names[request.kind]) : undefined
+  const missingCount = countMissingRows(request, progress)
+  if (missingCount > 0) return words.missingRows(missingCount, missingCount + progress.records)
+  return hasLeftOutRecords(request, progress) ? words.incomplete(words.names[request.kind]) : undefined
 }
 
 export const describeOmissions = (progress: Progress | null | undefined): string[] => progress?.leftOut?.map(leftOutText) ?? []
