@@ -2,6 +2,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { startLibraryCluster } from '../helpers/clusters/library-cluster.ts'
 import { startFaultyCluster } from '../helpers/clusters/faulty-cluster.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
 import { kcat } from '../helpers/clients/kcat.ts'
 
 it.each([
@@ -26,6 +28,27 @@ it.each([
   await cluster.restore('one')
   await kcat(kcatArguments, 'kcat\n')
   expect(await read()).toEqual(['kafkajs', 'kcat'])
+})
+
+it('accepts PLAIN only with the current password of an existing user', async () => {
+  const cluster = await startLibraryCluster({ security: { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN' }, brokers: 1 })
+  const { application, bootstrap } = cluster.secured!
+  const logIn = (password: string) => {
+    const sasl = { mechanism: 'plain', username: 'app', password } as const
+    const admin = createTestKafka(bootstrap, { sasl, retry: { retries: 0 } }).admin({ retry: { retries: 0 } })
+    const result = admin.connect().then(() => 'ok', String)
+    return result.finally(() => admin.disconnect())
+  }
+  const alter = async (...args: string[]) =>
+    expect(await runCli(['configs', '-b', cluster.bootstrap, '--alter', '--user', 'app', ...args])).toMatchObject({ status: 0 })
+  const rejection = /authentication failed/i
+  expect(await logIn(application.password)).toBe('ok')
+  await alter('--add-config', 'SCRAM-SHA-256=[password=changed]')
+  await alter('--delete-config', 'SCRAM-SHA-512')
+  await expect.poll(() => logIn(application.password)).toMatch(rejection)
+  expect(await logIn('changed')).toBe('ok')
+  await alter('--delete-config', 'SCRAM-SHA-256')
+  await expect.poll(() => logIn('changed')).toMatch(rejection)
 })
 
 it('rejects what cannot work at once, and names the option', async () => {

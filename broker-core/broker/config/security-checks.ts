@@ -45,7 +45,9 @@ function checkTlsVersions(listener: ListenerSettings): void {
 function checkSasl(listener: ListenerSettings, notices: ConfigNotices): void {
   const mechanisms = enabledMechanisms(listener)
   for (const mechanism of mechanisms) {
-    const hasUsers = [...loginOptions(listener, mechanism).keys()].some(option => option.startsWith('user_'))
+    const hasUsers = [...loginOptions(listener, mechanism).keys()].some(
+      option => option.startsWith('user_') || option === 'scramUsers',
+    )
     if (mechanism === 'PLAIN' && !hasUsers)
       notices.warn(
         `listener ${listener.name} has no users for PLAIN: add user_NAME="PASSWORD" to ${prefixed(listener.name, 'sasl.jaas.config', mechanism)}`,

@@ -10,8 +10,8 @@ import { enabledMechanisms, loginOptions, settingError, tokenRulesOf } from '../
 import { scramKey, type MetadataImage } from '../controller/image.ts'
 import type { ServerExchange } from './sign-in/exchange.ts'
 import { oauthServer } from './sign-in/oauth-server.ts'
-import { plainServer } from './sign-in/plain-server.ts'
-import { scramServer, type StoredScramUser } from './sign-in/scram-server.ts'
+import { type PasswordCheck, plainServer } from './sign-in/plain-server.ts'
+import { scramServer, storedPassword, type StoredScramUser } from './sign-in/scram-server.ts'
 import { tokenCheck } from './sign-in/token-check.ts'
 import { toBase64 } from '../../kafka/base/bytes/base64.ts'
 
@@ -59,16 +59,40 @@ function createExchangeFactory(name: string, listener: ListenerSettings, parts: 
   return createScramFactory(name, parts)
 }
 
-/** PLAIN takes its passwords from the listener's JAAS config, which has an option such as `user_ada="secret"` for each user. */
+/**
+ * PLAIN takes its passwords from the listener's JAAS config, which has an option such as `user_ada="secret"` for each user. With
+ * Brokerbench's own option `scramUsers=true`, it accepts the SCRAM users instead, so that deleting one revokes both logins.
+ */
 function createPlainFactory(listener: ListenerSettings, parts: MechanismParts): () => ServerExchange {
   const jaasOptions = loginOptions(listener, 'PLAIN')
-  const findPassword = (user: string): string | undefined => {
-    // The user that the brokers themselves authenticate as is exempt from the injected fault.
-    const isRejectedByFault = parts.hasChangedPassword(user) && user !== jaasOptions.get('username')
-    // An empty password never matches, because `plainServer` rejects a client that sends one. Undefined would mean an unknown user.
-    return isRejectedByFault ? '' : jaasOptions.get(`user_${user}`)
+  const check = jaasOptions.get('scramUsers') === 'true' ? createScramCheck(parts) : createJaasCheck(jaasOptions, parts)
+  // The user that the brokers themselves authenticate as is exempt from the injected fault.
+  const isRejectedByFault = (user: string) => parts.hasChangedPassword(user) && user !== jaasOptions.get('username')
+  return () => plainServer((user, password) => check(user, password) && !isRejectedByFault(user))
+}
+
+/** Compares hashes, also for an unknown user, so that the time taken reveals neither a password nor which users exist. */
+function createJaasCheck(jaasOptions: ReadonlyMap<string, string>, { env: { digest } }: MechanismParts): PasswordCheck {
+  const hashText = (text: string) => digest.hash('sha-256', new TextEncoder().encode(text))
+  return (user, password) => {
+    const expected = jaasOptions.get(`user_${user}`)
+    const isCorrect = digest.equals(hashText(expected ?? ''), hashText(password))
+    return expected === undefined ? undefined : isCorrect
   }
-  return () => plainServer(findPassword, parts.env.digest)
+}
+
+/** Derives a key for every mechanism, also without a credential, for the same reason. */
+function createScramCheck(parts: MechanismParts): PasswordCheck {
+  const { env } = parts
+  const fakeCredential = { salt: new Uint8Array(1), iterations: 4096 }
+  return (user, password) => {
+    const matches = Object.values(scramMechanisms).flatMap(({ hash, id }) => {
+      const credential = parts.image().scramCredentials.get(scramKey(user, id))
+      const { storedKey } = storedPassword(hash, password, credential ?? fakeCredential, env)
+      return credential === undefined ? [] : env.digest.equals(storedKey, credential.storedKey)
+    })
+    return matches.length === 0 ? undefined : matches.includes(true)
+  }
 }
 
 function createOauthFactory(listener: ListenerSettings, { env }: MechanismParts): () => ServerExchange {

@@ -8,7 +8,6 @@ import type { ClusterUser } from './client-files.ts'
 import type { ClusterSecurity, SecurityFile } from './cluster-security.ts'
 import { isLoopbackName } from './host-name.ts'
 import type { ListenerOptions } from './listener-options.ts'
-import { jaasQuoted } from '../../../broker-core/kafka/model/jaas.ts'
 import { authenticationSkipped } from '../../../broker-core/kafka/wire/connection-errors.ts'
 
 export const plainListener = 'PLAINTEXT'
@@ -50,13 +49,11 @@ export function securedProperties(security: ClusterSecurity, fault: HostFault | 
   ]
 }
 
-/** As in Kafka, PLAIN knows only the users in the listener's JAAS config, and not those that are created later. */
-function enablePlainMechanism({ administrator, application, listener }: ClusterSecurity): Properties {
+function enablePlainMechanism({ listener }: ClusterSecurity): Properties {
   const prefix = `listener.name.${listener.protocol.toLowerCase()}`
-  const users = [administrator, application].map(({ name, password }) => `user_${name}=${jaasQuoted(password)}`)
   return [
     [`${prefix}.sasl.enabled.mechanisms`, `PLAIN,${scramMechanisms}`],
-    [`${prefix}.plain.sasl.jaas.config`, `org.apache.kafka.common.security.plain.PlainLoginModule required ${users.join(' ')};`],
+    [`${prefix}.plain.sasl.jaas.config`, 'org.apache.kafka.common.security.plain.PlainLoginModule required scramUsers=true;'],
   ]
 }
 

@@ -106,7 +106,7 @@ describe('a user of a new cluster (format --add-scram)', () => {
 })
 
 describe('SEC-05: PLAIN', () => {
-  const server = () => plainServer(user => (user === 'alice' ? 'secret' : undefined), env.digest)
+  const server = () => plainServer((user, password) => (user === 'alice' ? password === 'secret' : undefined))
   const attempt = async (message: string) => await server().next(text(message))
 
   it('takes the right password only', async () => {

@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { joinBytes } from '../../../../broker-core/kafka/base/bytes/join-bytes.ts'
-import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import { decodeResponse, encodeRequest } from '../../../../broker-core/kafka/protocol/frames.ts'
@@ -13,7 +12,6 @@ import { plainServer } from '../../../../broker-core/broker/security/sign-in/pla
 import { signedInDispatch } from '../../../../broker-core/broker/security/sign-in/signed-in-dispatch.ts'
 
 const sizeBytes = 4
-const { digest } = nodeEnv({ logger: { write: () => undefined } })
 const served: Reply = [Uint8Array.of(1)]
 
 /** One connection of a client to a listener with PLAIN. */
@@ -24,7 +22,7 @@ function connection(reauthMs = 0) {
   const inner: Dispatch = { served: [], handle: () => served }
   const dispatch = signedInDispatch(inner, {
     mechanisms: () => ['PLAIN', 'OTHER'],
-    begin: () => plainServer(user => `${user}-secret`, digest),
+    begin: () => plainServer((user, password) => password === `${user}-secret`),
     reauthMs: () => reauthMs,
     failureDelayMs: 100,
     messageBytesMax: 1000,
