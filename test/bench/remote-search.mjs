@@ -109,9 +109,10 @@ async function searchThroughMcp(run, { home, link, orders }) {
     const label = `MCP, an order from ${age} ago`
     const readMeter = startMeter(link)
     const request = { name: 'read_records', arguments: { topicPattern: '.*', query: id } }
-    const { content, isError } = await client.callTool(request, { timeout: searchTimeoutMs })
+    const { content } = await client.callTool(request, { timeout: searchTimeoutMs })
     table[label] = readMeter()
-    if (isError) throw new Error(content[0].text)
+    // The denied topic makes the result an error, which still has the records of the others.
+    if (!content[0].text.startsWith('{')) throw new Error(content[0].text)
     checkFound(
       label,
       topics,
