@@ -83,6 +83,12 @@ export function invalidateAfterWrite(write: FinishedWrite): void {
   propagationTimer = timeoutManager.setTimeout(() => invalidate(listOutdated().filter(isAboutAccess)), propagationDelayMs)
 }
 
+/** For calls that usually fail for the same reason, so that one Retry button serves them all. */
+export function retryFailedCalls(names: readonly string[]): void {
+  const failed = listQueries().filter(({ queryKey: [name], state }) => names.includes(name) && state.data?.failure !== undefined)
+  invalidate(failed)
+}
+
 /** After a reconnect to the main process. The results stay on screen until new ones arrive. */
 export function invalidateAll(): void {
   timeoutManager.clearTimeout(refetchTimer)

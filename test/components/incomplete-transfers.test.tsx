@@ -111,4 +111,19 @@ describe('a preview that blocks its dialog can be retried', () => {
     await user.click(screen.getByRole('button', { name: 'Retry' }))
     await waitFor(() => expect(screen.queryByText(/holding back/)).toBeNull())
   })
+
+  it('for the fields and the preview of its masking at once', async () => {
+    const form = { ...newForm('local', ['orders'], 'bundle'), isMasked: true }
+    const { user, bridge } = await renderComponent(<SliceDialog pageConnection="local" initialForm={form} onClose={ignore} />, {
+      ...responses,
+      'slices.preview': neverRespond,
+      'masking.propose': rejection,
+      'masking.preview': rejection,
+    })
+    await waitFor(() => expect(screen.getAllByRole('button', { name: 'Retry' })).toHaveLength(2))
+    const countCalls = () => [bridge.inputs('masking.propose').length, bridge.inputs('masking.preview').length]
+    const before = countCalls()
+    await user.click(screen.getAllByRole('button', { name: 'Retry' })[1]!)
+    await waitFor(() => expect(countCalls()).toEqual(before.map(count => count + 1)))
+  })
 })

@@ -5,18 +5,20 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { MaskReport } from '../../../src-main/contract/slice-contents.ts'
 import { describeMasking, formatSafeValues, safeValuesCaution } from '../../../src-main/shared/wording/mask-report.ts'
 import type { SafeValues, SampledField } from '../../../src-main/contract/views/masking.ts'
+import { retryFailedCalls } from '../../bridge/call-cache.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { Button } from '../../widgets/controls/button.tsx'
 import { Checkbox, type CheckboxProps } from '../../widgets/controls/fields.tsx'
 import { SearchSelect } from '../../widgets/controls/search-select.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
-import { FailureText } from '../../widgets/display/states.tsx'
+import { RetryableFailure } from '../../widgets/display/states.tsx'
 import { useLastDefined } from '../../widgets/use-debounced.ts'
 import { anonymizeTexts, shortField, type Treatment } from './anonymize.ts'
 import styles from './masking.module.css'
 
 const exampleCharsMax = 40
 const reportLinesMax = 200
+
+export const retryMaskingCalls = (): void => retryFailedCalls(['masking.propose', 'masking.preview'])
 
 interface KeptFieldsProps {
   /** The records to sample. Null while the selection is invalid. */
@@ -50,7 +52,7 @@ const toOption = ({ field, privateBecause, examples }: SampledField) => ({
 
 /** Selects the fields of a topic that stay unmasked. Safe fields, booleans and enums are offered, but never ticked by default. */
 export function KeptFields({ sample, kept: keptFields, onChange, keepSafe, children, listsSafeValues }: KeptFieldsProps) {
-  const { data, failure, reload } = useCall('masking.propose', sample)
+  const { data, failure } = useCall('masking.propose', sample)
   // The previous proposal stays visible while the next one is loading.
   const proposal = useLastDefined(data)
   const fields = proposal?.fields
@@ -86,8 +88,7 @@ export function KeptFields({ sample, kept: keptFields, onChange, keepSafe, child
         nothing="No other fields"
       />
       {failure === undefined && fields === undefined && <span className="muted">Sampling records…</span>}
-      {failure !== undefined && <FailureText failure={failure} />}
-      {failure !== undefined && <Button onClick={() => void reload()}>Try again</Button>}
+      {failure !== undefined && <RetryableFailure failure={failure} onRetry={retryMaskingCalls} />}
       {keepSafe && listsSafeValues === true && safeValues.length > 0 && <SafeValueList safeValues={safeValues} />}
     </div>
   )

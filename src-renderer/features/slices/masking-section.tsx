@@ -4,7 +4,7 @@ import { useState } from 'react'
 import { leftOutText } from '../../../src-main/shared/wording/copy-text.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { anonymizeTexts } from '../../common/masking/anonymize.ts'
-import { KeepSafeField, KeptFields, TreatmentFields } from '../../common/masking/kept-fields.tsx'
+import { KeepSafeField, KeptFields, retryMaskingCalls, TreatmentFields } from '../../common/masking/kept-fields.tsx'
 import { NameActions } from '../../common/masking/name-review.tsx'
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
@@ -106,10 +106,10 @@ function Preview({
 }) {
   const otherTopics = form.topics.filter(it => it !== topic)
   const input = slice && { connection: form.connection, topic, otherTopics, masking: buildMasking(form), records: 1, slice }
-  const { data, failure, reload } = useCall('masking.preview', input)
+  const { data, failure } = useCall('masking.preview', input)
   // The previous preview stays on screen while the next one is loading.
   const preview = useLastDefined(data)
-  if (failure !== undefined) return <RetryableFailure failure={failure} onRetry={() => void reload()} />
+  if (failure !== undefined) return <RetryableFailure failure={failure} onRetry={retryMaskingCalls} />
   if (preview === undefined) return null
   const [record] = preview.records
   const privateFieldWarnings = preview.looksPrivate.map(it => maskingTexts.looksPrivate(it.field, it.reason))
