@@ -40,6 +40,8 @@ export type FailureReason =
   | 'MIXED_COLUMN'
   /** The file of an import has no records of the selected topic, which is the target by default. */
   | 'SOURCE_TOPIC_REQUIRED'
+  /** A transfer's checkpoint no longer describes its source or target, so the transfer cannot be resumed. */
+  | 'OUTDATED_CHECKPOINT'
   | 'PORT_UNAVAILABLE'
   /** The target topic of a copy or an import does not exist. */
   | 'TARGET_TOPIC_MISSING'

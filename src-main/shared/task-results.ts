@@ -1,5 +1,6 @@
 // What a task's last progress report means. The main process and the window must agree on this.
 import { type Coverage, findFailingGaps, fullCoverage } from '../contract/coverage.ts'
+import type { Failure } from '../contract/failure.ts'
 import type { CopyPosition, CopyProgress } from '../contract/views/copy.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
 
@@ -23,6 +24,9 @@ export function findCheckpoint(
   // A copy reports progress before it writes, so without a report this attempt has copied nothing.
   return report === null ? continueFrom : report.rest
 }
+
+export const preventsResuming = (failure: Failure | null): boolean =>
+  failure?.reason === 'CLUSTER_REPLACED' || failure?.reason === 'OUTDATED_CHECKPOINT'
 
 /** Counts the selected rows that an export has not written. */
 export const countMissingRows = ({ rows }: TransferInput, { records = 0 }: LastReport): number =>

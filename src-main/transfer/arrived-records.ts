@@ -104,5 +104,6 @@ export async function assertSameCluster(
   throw refused(
     `cannot continue: the ${side.role} was ${describeClusterId(side.clusterId)}, but is now ${describeClusterId(clusterId)}`,
     'Start again from the beginning.',
+    'OUTDATED_CHECKPOINT',
   )
 }

@@ -51,6 +51,7 @@ export async function assertNotRolledBack(markedTopic: MarkedTopic, marks: reado
   throw refused(
     `cannot resume: ${topic}-${lostMark.partition} in the ${role} no longer has the record that was at offset ${formatCount(lostMark.offset)}`,
     'A snapshot was restored, or the log was truncated. Start again from the beginning.',
+    'OUTDATED_CHECKPOINT',
   )
 }
 

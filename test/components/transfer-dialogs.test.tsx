@@ -162,6 +162,22 @@ it('offers the rest of an interrupted import, even if that is listed after a fil
   await screen.findByRole('button', { name: 'Import the rest' })
 })
 
+it('resumes an import under its first id, until its checkpoint is outdated', async () => {
+  const { user, bridge } = await renderComponent(<ImportDialog {...target} onClose={() => undefined} />, {
+    'app.info': neverRespond,
+  })
+  const id = await interruptImport(bridge, target.topic)
+  await user.click(await screen.findByRole('button', { name: 'Import the rest' }))
+  await waitFor(() => expect(bridge.inputs('transfer.import')).toHaveLength(2))
+  useAppTasks.getState().tasks.at(-1)?.cancel()
+
+  bridge.respond({ 'transfer.import': failWith({ code: 'REFUSED', message: 'cannot resume', reason: 'OUTDATED_CHECKPOINT' }) })
+  await user.click(await screen.findByRole('button', { name: 'Import the rest' }))
+  await screen.findByText('cannot resume')
+  expect(bridge.inputs('transfer.import').slice(1)).toMatchObject([{ run: id }, { run: id }])
+  expect(screen.queryByRole('button', { name: 'Import the rest' })).toBeNull()
+})
+
 describe('a file of several topics', () => {
   const counts = ['flights', 'crews', 'gates'].map(topic => ({ topic, records: 2 }))
   const progress = { path: 'all.jsonl', records: 2, scanned: 2, bytes: 60, recordsTotal: 2, tookMs: 1, done: true }

@@ -9,7 +9,7 @@ export interface TaskKind<Progress, Input> {
   isComplete(progress: Progress, input: Input): boolean
   /** For a task that has finished, or has stopped in an orderly way. */
   describe(progress: Progress | null, input: Input): string
-  /** For a task that was killed. */
+  /** For a task that was killed, and for a stopped one that can be resumed. */
   readonly advice: string
 }
 

@@ -9,7 +9,13 @@ import { watched } from '../../base/scheduling/watch.ts'
 import { contract, type ParsedOf } from '../../contract/contract.ts'
 import { type Failure, FailureError } from '../../contract/failure.ts'
 import type { TaskReport, TaskRequest, TaskUpdate } from '../../contract/views/tasks.ts'
-import { findCheckpoint, hasLeftOutRecords, type LastReport, type TransferInput } from '../../shared/task-results.ts'
+import {
+  findCheckpoint,
+  hasLeftOutRecords,
+  type LastReport,
+  preventsResuming,
+  type TransferInput,
+} from '../../shared/task-results.ts'
 import { describeFailure } from '../../shared/wording/failure-text.ts'
 import { streamBulkChange } from './bulk-change.ts'
 import type { RunningWork, WorkHandle, WorkNotice } from './running-work.ts'
@@ -124,7 +130,11 @@ export class Tasks {
         ? findCheckpoint(kind, latest.request.input as ResumeInput, latest.report.progress as LastReport | null)
         : undefined
     if (JSON.stringify(checkpoint) !== JSON.stringify(continueFrom))
-      throw refused(`this ${kind} was resumed or discarded elsewhere. Check the target topic before you start over`)
+      throw refused(
+        `this ${kind} was resumed or discarded elsewhere`,
+        'Check the target topic before you start over.',
+        'OUTDATED_CHECKPOINT',
+      )
   }
 
   async #run(task: Task, work: WorkHandle, callInput: unknown): Promise<void> {
@@ -185,7 +195,7 @@ export class Tasks {
 const needsResumeFile = (task: Task): boolean => task.resumePath !== undefined && isResumable(task)
 
 const isResumable = ({ report: { phase, failure, isDismissed } }: Task): boolean =>
-  phase !== 'done' && failure?.reason !== 'CLUSTER_REPLACED' && !isDismissed
+  phase !== 'done' && !preventsResuming(failure) && !isDismissed
 
 /** It returns as a failed task, which its dialog offers to resume. `RunningWork` tells the user of its end. */
 function restoreTask({ task, position, path }: StoredTransfer): Task {
@@ -223,11 +233,12 @@ function concludeTask({ request: { title }, input, kind, stop, report: { progres
 }
 
 /** A notice is stored and logged, so it leaves out the failure's message, which can quote a record. */
-function createNotice({ request, kind, report }: Task, { phase, summary }: Ending, isQuitting: boolean): WorkNotice {
+function createNotice({ request, kind, report, resumePath }: Task, { phase, summary }: Ending, isQuitting: boolean): WorkNotice {
   if (phase === 'done' && hasLeftOutRecords(request.input as TransferInput, report.progress ?? {}))
     return { level: 'warning', title: `${request.title} has left out selected records`, detail: summary.detail }
   if (phase === 'done') return { level: 'info', ...summary }
   if (phase === 'failed')
     return { level: 'warning', title: summary.title, detail: `It is unknown how far it got. ${kind.advice}` }
-  return { level: 'warning', ...summary, ...(isQuitting && { title: `${request.title} was stopped when the app quit` }) }
+  const title = isQuitting ? `${request.title} was stopped when the app quit` : summary.title
+  return { level: 'warning', title, detail: resumePath === undefined ? summary.detail : `${summary.detail} ${kind.advice}` }
 }

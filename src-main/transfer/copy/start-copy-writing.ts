@@ -84,7 +84,11 @@ async function assertSameLogs({ source, target, request, signal }: CopyContext, 
 function assertSameTarget({ targetId }: CopyPosition, { id }: CopyTarget, topic: string): void {
   const isDeleted = id === null
   if (isDeleted || isOtherTopic({ id: targetId ?? undefined }, id))
-    throw refused(`cannot resume: the target topic ${topic} was deleted or recreated`, 'Start again from the beginning.')
+    throw refused(
+      `cannot resume: the target topic ${topic} was deleted or recreated`,
+      'Start again from the beginning.',
+      'OUTDATED_CHECKPOINT',
+    )
 }
 
 async function readTargetEnds({ target, request, signal }: CopyContext, partitionCount: number): Promise<number[]> {

@@ -122,6 +122,7 @@ it.each(['finished', 'discarded'])('lists a killed copy at each start, until it 
   const first = await restart()
   first.tasks.start({ id: first.id, ...request })
 
+  expect((await openStoredTransfers({ folder, instance: 'other' }, it => expect.fail(it))).unfinished).toEqual([])
   const second = await restart()
   expect(await second.waitForEnd()).toMatchObject({ phase: 'failed', progress: { rest: position }, isDismissed: false })
   second.tasks.start({ id: second.id, ...request, input: { ...input, run: first.id } })
@@ -137,6 +138,18 @@ it.each(['finished', 'discarded'])('lists a killed copy at each start, until it 
     for await (const [, resumed] of updates) if (resumed?.report?.phase === 'done') break
   }
   expect(readdirSync(folder)).toEqual(['local-tasks.json'])
+})
+
+it('says how to resume a copy that quitting has stopped', async () => {
+  const folder = createFolder()
+  const transfers = await openStoredTransfers({ folder, instance: 'local' }, it => expect.fail(it))
+  const { work, tasks, id, reports } = startApp(folder, transfers)
+  const input = { connection: 'local', topic: 'a', to: { connection: 'local', topic: 'b' } }
+  tasks.start({ id, name: 'transfer.copy', input, title: 'Copying a', context: 'a' })
+  const settled = work.settle()
+  reports.end()
+  await settled
+  expect(startApp(folder).notices).toEqual([expect.stringMatching(/when the app quit: .* To copy the rest, choose/)])
 })
 
 it('resumes a transfer only from its latest checkpoint, and only once', async () => {

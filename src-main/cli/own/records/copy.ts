@@ -13,6 +13,7 @@ import { plural } from '../../../shared/text/numbers.ts'
 import type { CopyProgress } from '../../../contract/views/copy.ts'
 import type { CopyRequest } from '../../../transfer/copy/copy-context.ts'
 import { resumeFileVersion, type ResumeTarget, writeResumeFile } from '../../../transfer/write-resume-file.ts'
+import { preventsResuming } from '../../../shared/task-results.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { NotRunningFailure } from '../../connection/control-client.ts'
 import { defineCommand } from '../../shell/command.ts'
@@ -151,12 +152,12 @@ async function runCopy(
   const resumeHints = resumePosition === undefined ? [] : [`To copy the rest, ${rerun}`]
   if (io.signal.aborted) throw createFailure(`Stopped after ${plural(lastProgress?.records ?? 0, 'record')}.`, resumeHints)
   if (!(copyError instanceof FailureError)) throw copyError
-  const { message, hint, reason, code } = copyError.failure
+  const { message, hint, code } = copyError.failure
   if (code === 'READ_ONLY' && resumeHints.length === 0) throw copyError
   throw createFailure(withoutControls(message), [
     ...(hint ? [hint] : []),
     ...listOptionHints(copyError.failure),
-    ...(reason === 'CLUSTER_REPLACED' ? [] : resumeHints),
+    ...(preventsResuming(copyError.failure) ? [] : resumeHints),
   ])
 }
 

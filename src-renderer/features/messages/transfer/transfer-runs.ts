@@ -13,7 +13,12 @@ import { formatBytes, formatRate } from '../../../../src-main/shared/text/number
 import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 import { fullCoverage, listGaps, toSentence } from '../../../../src-main/contract/coverage.ts'
-import { countMissingRows, findCheckpoint, hasLeftOutRecords } from '../../../../src-main/shared/task-results.ts'
+import {
+  countMissingRows,
+  findCheckpoint,
+  hasLeftOutRecords,
+  preventsResuming,
+} from '../../../../src-main/shared/task-results.ts'
 import { describeFailure } from '../../../../src-main/shared/wording/failure-text.ts'
 import { formatListTitle, type ListSource } from '../reading/read-context.ts'
 
@@ -98,7 +103,7 @@ function buildResumeRequest({
   failure,
 }: TransferRun): Exclude<TransferRequest, { kind: 'export' }> | undefined {
   if (phase === 'running' || phase === 'done' || request.kind === 'export') return undefined
-  if (failure?.reason === 'CLUSTER_REPLACED') return undefined
+  if (preventsResuming(failure)) return undefined
   const continueFrom = findCheckpoint(request.kind, request, progress)
   return continueFrom && ({ ...request, continueFrom } as typeof request)
 }
