@@ -11,7 +11,7 @@ import { scramKey, type MetadataImage } from '../controller/image.ts'
 import type { ServerExchange } from './sign-in/exchange.ts'
 import { oauthServer } from './sign-in/oauth-server.ts'
 import { type PasswordCheck, plainServer } from './sign-in/plain-server.ts'
-import { scramServer, storedPassword, type StoredScramUser } from './sign-in/scram-server.ts'
+import { fakePasswordIterations, scramServer, storedPassword, type StoredScramUser } from './sign-in/scram-server.ts'
 import { tokenCheck } from './sign-in/token-check.ts'
 import { toBase64 } from '../../kafka/base/bytes/base64.ts'
 
@@ -81,10 +81,10 @@ function createJaasCheck(jaasOptions: ReadonlyMap<string, string>, { env: { dige
   }
 }
 
-/** Derives a key for every mechanism, also without a credential, for the same reason. */
+/** Derives a key even where the user has no credential, so that the time taken does not reveal which users exist. */
 function createScramCheck(parts: MechanismParts): PasswordCheck {
   const { env } = parts
-  const fakeCredential = { salt: new Uint8Array(1), iterations: 4096 }
+  const fakeCredential = { salt: new Uint8Array(1), iterations: fakePasswordIterations }
   return (user, password) => {
     const matches = Object.values(scramMechanisms).flatMap(({ hash, id }) => {
       const credential = parts.image().scramCredentials.get(scramKey(user, id))

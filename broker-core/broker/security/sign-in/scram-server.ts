@@ -45,7 +45,7 @@ interface FirstRound {
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
-const fakePasswordIterations = 4096
+export const fakePasswordIterations = 4096
 const noUserName = ''
 
 /**
