@@ -1,41 +1,37 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { startCanaryCluster, takeSlice, type CanaryCluster } from '../helpers/clusters/canary-cluster.ts'
-import { canaryShapes } from '../helpers/data/canary-records.ts'
 import { readAllRecords } from '../helpers/clients/read-records.ts'
 
 const recordsPerTopic = 40
-const topics = Object.keys(canaryShapes)
-const allShapes = topics.flatMap(topic => ['--topic', topic])
+/** `test/integration/anonymized-shapes.test.ts` has every shape. */
+const topics = ['spring-dead-letters', 'xml']
 let cluster: CanaryCluster
 
 beforeAll(async () => {
-  cluster = await startCanaryCluster(recordsPerTopic)
+  cluster = await startCanaryCluster(recordsPerTopic, topics)
 })
 afterAll(() => cluster.close())
 
-describe('slice --anonymize', () => {
-  it('leaves no canary in the bundle or the output, although the search finds them without it', async () => {
-    const plain = await takeSlice(cluster, [...allShapes, '--unmasked'])
+describe('a slice', () => {
+  it('has no canary in the bundle or the output with --anonymize, although the search finds them without it', async () => {
+    const allTopics = topics.flatMap(topic => ['--topic', topic])
+    const plain = await takeSlice(cluster, [...allTopics, '--unmasked'])
     expect(new Set(cluster.canaries.findIn(plain.text)).size).toBe(cluster.canaries.count)
-    const { status, stdout, text, contents, files } = await takeSlice(cluster, [...allShapes, '--anonymize'])
+    const { status, text, files } = await takeSlice(cluster, [...allTopics, '--anonymize'])
     expect({ status, files }).toEqual({ status: 0, files: ['slice.bundle'] })
     expect(cluster.canaries.findIn(text)).toEqual([])
-    expect(contents?.masking).toMatchObject(topics.map(topic => ({ topic, records: recordsPerTopic, kept: [], dropped: [] })))
-    expect(stdout).toMatch(/^debezium-sql: 40 records in 3 partitions\n(?: {2}warning: .*\n)* {2}kept: no values\n {2}masked: /m)
-    expect(contents?.masking?.[0]?.masked).toContain('value.after.Straße')
-    expect(stdout).toContain('add --keep-safe')
-    expect(contents?.takenAtMs).toBeLessThan(Date.now() - 30 * 86_400_000)
-    const zipEntryYear = 1_980 + (text.charCodeAt(text.indexOf('PK\x03\x04') + 13) >> 1)
-    expect(zipEntryYear).toBe(2_000)
   })
 
-  it('leaves none with --keep-safe either', async () => {
-    const { text, stdout, stderr, contents } = await takeSlice(cluster, [...allShapes, '--anonymize', '--keep-safe'])
-    expect(stdout).toContain('add --keep FIELD')
-    for (const output of [stderr, stdout]) expect(output).toMatch(/stay unmasked.*\n +value\.level: \w/)
-    expect(cluster.canaries.findIn(text)).toEqual([])
-    expect(contents?.masking?.flatMap(it => it.kept)).toEqual(['value.level'])
+  it('has no original of the keys, fields and headers that --mask names, and keeps the rest', async () => {
+    await createTopics(cluster.client, [{ name: 'customers', partitions: 1 }])
+    const value = JSON.stringify({ email: 'canary@shop.example', city: 'Leeds' })
+    await cluster.produce('customers', [{ key: 'Canary-1', value, headers: { user: 'Canary-1' } }])
+    const rules = ['key', 'value.email', 'header.user'].flatMap(field => ['--mask', field])
+    const { status, text } = await takeSlice(cluster, ['customers', ...rules])
+    expect(status).toBe(0)
+    expect(text).toContain('Leeds')
+    expect(text).not.toMatch(/canary/i)
   })
 })
 

@@ -2,29 +2,27 @@ import { spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Partitioners } from 'kafkajs'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { createTestKafka } from '../helpers/clients/kafkajs-client.ts'
 import { createBrokerRequester, describeTopic } from '../helpers/clients/broker-requests.ts'
-import { type InProcessCluster, startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
-import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/app/serve-process.ts'
+import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/app/serve-process.ts'
 import { type Agent, startAgent } from '../helpers/app/mcp-agent.ts'
-import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
 import { type RecordedCluster, startRecordedCluster } from '../helpers/clusters/recorded-cluster.ts'
-import { connectWorkbench } from '../helpers/app/workbench-call.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
 import { moveDataDirectory } from '../helpers/system/platform.ts'
 
 // The proxy and the MCP server read saved connections themselves, without the app's dispatcher, so they run as processes here.
+// Every command and every tool is tried in `test/integration`: `read-only-commands.test.ts` and `read-only-mcp.test.ts`.
 const home = newDataFolder()
 const { env, dataDirectory } = moveDataDirectory(home)
-let cluster: InProcessCluster
+let cluster: RecordedCluster
 let port: number
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, properties: { 'auto.create.topics.enable': 'true' } })
-  port = cluster.bootstrap[0]?.port ?? 0
-  await createWithKafkajs(`127.0.0.1:${port}`, { topic: 'orders' })
+  cluster = await startRecordedCluster()
+  port = Number(cluster.bootstrap.split(':')[1])
+  await createWithKafkajs(cluster.bootstrap, { topic: 'orders' })
   mkdirSync(dataDirectory, { recursive: true })
 })
 afterAll(async () => {
@@ -35,7 +33,7 @@ afterAll(async () => {
 const findProgram = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
 
 function saveConnection({ readOnly }: { readonly readOnly: boolean }): void {
-  const profiles = [{ id: 'c1', name: 'staging', bootstrap: [`127.0.0.1:${port}`], colour: null, readOnly, security: null }]
+  const profiles = [{ id: 'c1', name: 'staging', bootstrap: [cluster.bootstrap], colour: null, readOnly, security: null }]
   writeFileSync(join(dataDirectory, 'settings.json'), JSON.stringify({ profiles }))
 }
 
@@ -67,101 +65,38 @@ it('the proxy keeps a saved connection read-only, and follows its switch', async
   await expect.poll(() => send('orders'), { interval: 100 }).toMatchObject([{ baseOffset: '0' }])
 })
 
-describe('MCP', () => {
-  const appHome = newDataFolder()
-  const app = moveDataDirectory(appHome)
-  let recorded: RecordedCluster
-  let serve: ServeProcess
+it.each([
+  'console-producer --topic orders',
+  'produce orders --value x',
+  'topics --delete --topic orders',
+  'consumer-groups --reset-offsets --group billing --topic orders --to-earliest --execute',
+])('the CLI sends no write on a read-only connection: %s', async line => {
+  saveConnection({ readOnly: true })
+  cluster.takeWrites()
+  const { status, stderr } = await runCli([...line.split(' '), '-c', 'staging'], 'x\n', { environment: name => env[name] })
+  expect(stderr).toMatch(/staging is (a )?read-only/)
+  expect(status).not.toBe(0)
+  expect(cluster.takeWrites()).toEqual([])
+})
 
-  beforeAll(async () => {
-    recorded = await startRecordedCluster()
-    serve = await startServe({ dataFolder: app.dataDirectory, args: ['--brokers', '1'] })
-    for (const bootstrap of [recorded.bootstrap, serve.bootstrap]) {
-      for (const topic of ['agent', 'other']) await runCli(['topics', '-b', bootstrap, '--create', '--topic', topic])
-      await runCli(['console-producer', '-b', bootstrap, '--topic', 'agent'], '{"total":1}\n')
-      const reset = '--reset-offsets --group agent --topic agent --to-latest --execute'
-      await runCli(['consumer-groups', '-b', bootstrap, ...reset.split(' ')])
-    }
-  })
-  afterAll(async () => {
-    await serve.stop()
-    await recorded.close()
-    removeDataFolder(appHome)
-  })
+async function startMcp(options: readonly string[]): Promise<Agent> {
+  const agent = await startAgent(['-c', 'staging', ...options], env)
+  onTestFinished(() => agent.client.close())
+  return agent
+}
 
-  /** A tool with another required argument fails these tests until that argument is added. */
-  const validArguments = {
-    topic: 'agent',
-    toTopic: 'other',
-    group: 'agent',
-    subject: 'typed-value',
-    field: 'value.total',
-    partition: 0,
-    offset: 0,
-    since: '1m',
-  }
-  const optionalArguments: Readonly<Record<string, object>> = {
-    read_records: { topic: 'agent' },
-    explain_record: { partition: 0, offset: 0 },
-    compare_topics: { link: 'total' },
-    produce: { value: 'x' },
-    replay_dead_letters: { all: true, to: 'other', force: true, execute: true },
-    reset_group_offsets: { to: 'earliest', execute: true },
-  }
+it('MCP offers no tool that writes without --allow-writes', async () => {
+  saveConnection({ readOnly: false })
+  const { tools } = await (await startMcp([])).client.listTools()
+  expect(tools.map(it => it.name)).toContain('read_records')
+  expect(tools.filter(it => it.annotations?.readOnlyHint !== true)).toEqual([])
+})
 
-  async function callEveryTool(agent: Agent) {
-    const results = []
-    for (const { name, annotations, inputSchema } of (await agent.client.listTools()).tools) {
-      const required = Object.entries(validArguments).filter(([field]) => inputSchema.required?.includes(field))
-      const { failure = '' } = await agent.call(name, { ...Object.fromEntries(required), ...optionalArguments[name] })
-      expect.soft(failure, name).not.toMatch(/validation error|is not exposed/)
-      results.push({ name, writes: annotations?.readOnlyHint !== true, failure: failure as string })
-    }
-    return results
-  }
-
-  /** `--registry` makes the command use its own process instead of the app. */
-  async function startOnSaved(route: string, bootstrap: string, readOnly: boolean) {
-    const registry = await mockRegistry([{ id: 1, schema: '"string"', subject: 'typed-value', version: 1 }])
-    const workbench = await connectWorkbench(serve.workbench)
-    const { id } = (await workbench.call('connections.add', {
-      name: 'saved',
-      bootstrap: [bootstrap],
-      readOnly,
-      registry: { url: registry.url },
-    })) as { id: string }
-    const options = [...(route === 'own' ? ['--registry', registry.url] : []), ...(readOnly ? ['--allow-writes'] : [])]
-    const agent = await startAgent(['-c', 'saved', ...options], app.env)
-    onTestFinished(async () => {
-      await agent.client.close()
-      await workbench.call('connections.remove', { connection: id })
-      workbench.close()
-    })
-    recorded.takeWrites()
-    return { agent, registry }
-  }
-
-  it.each(['own', 'app'])('sends no write without --allow-writes, on the route %s', async route => {
-    const { agent, registry } = await startOnSaved(route, recorded.bootstrap, false)
-    const results = await callEveryTool(agent)
-    expect(results.map(it => it.name)).toContain('read_records')
-    expect.soft(results.filter(it => it.writes)).toEqual([])
-    for (const { name, failure } of results) expect.soft(failure, name).toBe('')
-    expect.soft(recorded.takeWrites()).toEqual([])
-    expect(registry.requests.filter(it => it.method !== 'GET')).toEqual([])
-  })
-
-  it.each([
-    ['own', 'another'],
-    ['app', 'another'],
-    ['own', 'the local'],
-    ['app', 'the local'],
-  ])('keeps a saved connection read-only with --allow-writes, on the route %s to %s cluster', async (route, target) => {
-    const { agent } = await startOnSaved(route, target === 'another' ? recorded.bootstrap : serve.bootstrap, true)
-    const results = await callEveryTool(agent)
-    expect(results.map(it => it.name)).toContain('produce')
-    for (const { name, writes, failure } of results)
-      expect.soft(failure.includes('the connection saved is read-only'), `${name}: ${failure}`).toBe(writes)
-    expect(recorded.takeWrites()).toEqual([])
-  })
+it('MCP keeps a saved connection read-only with --allow-writes', async () => {
+  saveConnection({ readOnly: true })
+  cluster.takeWrites()
+  const agent = await startMcp(['--allow-writes'])
+  const { failure } = await agent.call('produce', { topic: 'orders', value: 'x' })
+  expect(failure).toContain('the connection staging is read-only')
+  expect(cluster.takeWrites()).toEqual([])
 })

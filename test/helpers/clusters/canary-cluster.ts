@@ -26,7 +26,7 @@ interface TestRecord {
 export type CanaryCluster = Awaited<ReturnType<typeof startCanaryCluster>>
 
 /** Starts a broker and a registry, with one topic of canaries for each shape. Their names have been reviewed. */
-export async function startCanaryCluster(recordsPerTopic: number) {
+export async function startCanaryCluster(recordsPerTopic: number, shapeNames: readonly string[] = Object.keys(canaryShapes)) {
   const folder = newDataFolder()
   const bench = await openLocalWorkbench(join(folder, 'data'), { brokers: 1, port: 0, hasRegistry: true })
   await bench.start()
@@ -52,10 +52,10 @@ export async function startCanaryCluster(recordsPerTopic: number) {
   const canaries = new Canaries(46)
   await createTopics(
     client,
-    Object.keys(canaryShapes).map(name => ({ name, partitions: 3 })),
+    shapeNames.map(name => ({ name, partitions: 3 })),
   )
   for (const [topic, shape] of Object.entries(canaryShapes))
-    await produce(topic, createCanaryRecords(canaries, shape, recordsPerTopic))
+    if (shapeNames.includes(topic)) await produce(topic, createCanaryRecords(canaries, shape, recordsPerTopic))
   const homeVariables: Record<string, string> = { XDG_DATA_HOME: folder, LOCALAPPDATA: folder, HOME: folder }
   /** Records a review for the CLI, which keeps every name without a canary. */
   const reviewNames = async (topics: readonly string[]) => {
@@ -68,7 +68,7 @@ export async function startCanaryCluster(recordsPerTopic: number) {
       ])
     }
   }
-  await reviewNames(Object.keys(canaryShapes))
+  await reviewNames(shapeNames)
   return {
     folder,
     bootstrap,

@@ -102,9 +102,9 @@ const furtherLines = [
   'snapshots save before',
   'faults add --api Produce --error NOT_ENOUGH_REPLICAS',
 ]
-/** These have their own tests, below and in `read-only-programs.test.ts`, because they do not end by themselves. */
+/** These have their own tests, below and in `read-only-mcp.test.ts`, because they do not end by themselves. */
 const servers = ['mcp', 'replica-verification']
-/** This one writes to no broker. `test/unit/cli/own/schemas.test.ts` has its guard. */
+/** This one writes to no broker. `schemas-command.test.ts` has its guard. */
 const registryCommand = 'schemas'
 const readsWithoutGroup = /^(console-consumer|consumer-perf-test) /
 

@@ -66,7 +66,7 @@ async function fill(topic: string, encode: (order: object) => Buffer): Promise<v
     return { topic, key: Buffer.from(customer), value, headers: [{ key: 'user', value: Buffer.from(customer) }] }
   }
   for (const codec of compressionNames) {
-    const producer = new KafkaProducer({ 'compression.type': codec, 'transactional.id': 'filler' }, there)
+    const producer = new KafkaProducer({ 'compression.type': codec, 'transactional.id': `filler-${topic}` }, there)
     await producer.initTransactions()
     producer.beginTransaction()
     const damaged = [recordOf(4, bytes => bytes.subarray(0, -2)), recordOf(5, bytes => framed(99, bytes))]
@@ -92,7 +92,7 @@ beforeAll(async () => {
     there,
     topics.map(name => ({ name, partitions: partitionsOf(name) })),
   )
-  for (const [topic, encode] of Object.entries(formats)) await fill(topic, encode)
+  await Promise.all(Object.entries(formats).map(([topic, encode]) => fill(topic, encode)))
   const registry = registryClient({ url: source.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
   const schemas = {
     avro: ['AVRO', JSON.stringify(avroSchema)],
