@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { offsetFetch } from '../../../../broker-core/kafka/protocol/messages/09-offset-fetch.ts'
 import { listGroups } from '../../../../broker-core/kafka/protocol/messages/16-list-groups.ts'
@@ -8,8 +8,12 @@ import { isForeign, createSampleShop, type ShopSources } from '../../../../src-m
 import { isShopGroup, shopNames } from '../../../../src-main/learning/sample-shop/shop-topics.ts'
 import { scriptedCluster, type ScriptedCluster, zeroTopicId } from '../../../helpers/fakes/scripted-cluster.ts'
 import { openShopStore } from '../../../../src-main/learning/sample-shop/shop-store.ts'
+import { env } from '../../../helpers/system/loopback.ts'
 
 const ordersId = 'AAAAAAAAAAAAAAAAAAAAAg'
+
+/** Skips the pauses between attempts to delete a group. No timeout of the client may have the same length. */
+const timers: typeof env.timers = { ...env.timers, after: (ms, run) => env.timers.after(ms === 500 ? 0 : ms, run) }
 
 let cluster: ScriptedCluster
 let client: KafkaClient
@@ -44,7 +48,7 @@ function haveGroups(groups: Readonly<Record<string, string>>): void {
 
 beforeEach(async () => {
   cluster = await scriptedCluster(1)
-  client = cluster.client()
+  client = cluster.client({ connectTimeoutMs: 5_000 }, { timers })
 })
 afterEach(() => client.close())
 
@@ -92,12 +96,8 @@ it.each([
     ...deleteTopics.response.zero,
     responses: body.topics.map(({ name }) => ({ name, topicId: ordersId, errorCode: 0, errorMessage: null })),
   }))
-  const { timers } = client.env
-  const after = timers.after.bind(timers)
-  const skipPauses = vi.spyOn(timers, 'after').mockImplementation((ms, ...rest) => after(ms === 500 ? 0 : ms, ...rest))
   const shop = shopOf({ orders: ordersId })
   await shop.stop()
-  skipPauses.mockRestore()
   expect(attempts).toBe(failure === null ? count + 1 : 25)
   expect(shop.view.value).toMatchObject({ state: 'absent', topics: [], failure })
 })

@@ -2,6 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { errorCode, type KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { produce } from '../../../../broker-core/kafka/protocol/messages/00-produce.ts'
 import { initProducerId } from '../../../../broker-core/kafka/protocol/messages/22-init-producer-id.ts'
+import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { readBatchHeader } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { contract } from '../../../../src-main/contract/contract.ts'
 import { produceOne } from '../../../../src-main/records/produce/produce-one.ts'
@@ -12,6 +13,7 @@ import { openEmptyCheck } from '../../../helpers/app/write-check.ts'
 async function sent(verdicts: readonly KafkaErrorName[], ofIdentity: KafkaErrorName = 'NONE') {
   const cluster = await scriptedCluster(1)
   cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1 })
+  cluster.answer(describeConfigs, () => describeConfigs.response.zero)
   const identity = ofIdentity === 'NONE' ? { producerId: 100, producerEpoch: 0 } : {}
   cluster.answer(initProducerId, () => ({ ...initProducerId.response.zero, errorCode: errorCode(ofIdentity), ...identity }))
   const batches: { readonly producerId: number; readonly baseSequence: number }[] = []
