@@ -7,7 +7,7 @@ import { recordJson } from '../../../src-main/cli/kafka/records/record-json.ts'
 import { remoteLogMetadataText } from '../../../src-main/cli/kafka/server/remote-log-metadata.ts'
 import { compareReplicas } from '../../../src-main/cli/kafka/replicas/replica-verification.ts'
 import { projectFolder } from '../../helpers/app/serve-process.ts'
-import { ScriptedLog } from '../client/scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 
 it.each([Buffer.from('salt'), new TextEncoder().encode('salt')])('prints the bytes of an internal record in base64', salt => {
   expect(recordJson({ salt, members: [{ assignment: salt }] })).toBe('{"salt":"c2FsdA==","members":[{"assignment":"c2FsdA=="}]}')

@@ -11,7 +11,7 @@ import { leaveGroup } from '../../../broker-core/kafka/protocol/messages/13-leav
 import { syncGroup } from '../../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { type ConsumingProgram, type MemberProperties, startConsuming } from '../../helpers/clients/consuming-program.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 import { soon } from './soon.ts'
 
 const clients: KafkaClient[] = []

@@ -7,7 +7,7 @@ import { setInt32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { oldMessage } from '../../helpers/data/old-messages.ts'
 import { recordsFrom } from '../../helpers/clients/read-records.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient

@@ -21,7 +21,7 @@ import { initProducerId } from '../../../broker-core/kafka/protocol/messages/22-
 import { describeAcls } from '../../../broker-core/kafka/protocol/messages/29-describe-acls.ts'
 import { readRecords } from '../../helpers/clients/read-records.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 
 /** The versions that Apache Kafka 2.0 supported of the APIs that the client uses. */
 const versions2: Readonly<Record<string, readonly [number, number] | null>> = {

@@ -8,7 +8,7 @@ import { fetch } from '../../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { recordsFrom } from '../../helpers/clients/read-records.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 import { soon } from './soon.ts'
 
 let cluster: ScriptedCluster

@@ -7,7 +7,7 @@ import { tailPartitions } from '../../../broker-core/client/reading/topic-tail.t
 import { fetch } from '../../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { readAllRecords, readRecords } from '../../helpers/clients/read-records.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 import { soon } from './soon.ts'
 
 const at = { topic: 't', partition: 0 }

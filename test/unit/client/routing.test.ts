@@ -16,7 +16,7 @@ import { deleteGroups } from '../../../broker-core/kafka/protocol/messages/42-de
 import { describeCluster } from '../../../broker-core/kafka/protocol/messages/60-describe-cluster.ts'
 import { env } from '../../helpers/system/loopback.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 import { soon } from './soon.ts'
 
 const clients: KafkaClient[] = []

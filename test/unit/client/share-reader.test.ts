@@ -12,7 +12,7 @@ import { shareAcknowledge } from '../../../broker-core/kafka/protocol/messages/7
 import { runCli } from '../../helpers/app/run-cli.ts'
 import { env } from '../../helpers/system/loopback.ts'
 import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from './scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 
 const topicId = 'AAAAAAAAAAEAAAAAAAAAAg'
 const { signal } = new Canceller()

@@ -7,7 +7,7 @@ import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { mayHaveControls, withoutControls } from '../../../../src-main/shared/text/shell-text.ts'
 import { printRecords } from '../../../../src-main/transfer/browse/print-records.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 /** Serves each list of values as a partition on a broker of its own. */
 async function createRequest(partitions: readonly (readonly string[])[], choice: Parameters<typeof parseSelection>[0]) {

@@ -7,7 +7,7 @@ import { collectEvidence } from '../../../../src-main/monitoring/record-history/
 import { diagnosisTimeoutMs } from '../../../../src-main/monitoring/record-history/collect-groups.ts'
 import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 it.each([
   ['responds', 'NONE', 0, [0], undefined],

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { readEarlierRecords } from '../../../../src-main/monitoring/record-history/read-log-state.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 /** 0 committed, 1 marker, 2 aborted, 3 marker, 4 and 5 in one batch, 6 and 7 compacted away, 8 plain. */
 function createLog(): ScriptedLog {

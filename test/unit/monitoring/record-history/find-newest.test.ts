@@ -7,7 +7,7 @@ import { noExplanation } from '../../../../src-main/shared/query/explanation.ts'
 import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
 import { findMatchesUpToNow, type SearchSources } from '../../../../src-main/monitoring/record-history/find-newest.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 const request = searchCalls['records.explain'].input.parse({ connection: 'local', topic: 't', record: { kind: 'key', key: 'k' } })
 

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { readLogState } from '../../../../src-main/monitoring/record-history/read-log-state.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 it.each([
   ['no transaction', false],

@@ -13,7 +13,7 @@ import { createKeyTables } from '../../../../src-main/records/keys/serve-keys.ts
 import { exportKeys } from '../../../../src-main/api/workers/export-keys.ts'
 import { type SeededRandom, seededRandom } from '../../../helpers/simulation/sim-random.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 import { bulk } from '../../../helpers/project/bulk.ts'
 
 let cluster: ScriptedCluster

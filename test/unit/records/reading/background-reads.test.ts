@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { readPartition } from '../../../../broker-core/client/reading/read-partition.ts'
 import { BudgetExhausted, createBackgroundClients } from '../../../../src-main/records/reading/background-reads.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient

@@ -5,7 +5,7 @@ import { backwardCursor, forwardCursor, type PartitionCursor } from '../../../..
 import { kafkaSource } from '../../../../src-main/records/reading/kafka-source.ts'
 import type { ReadLimits } from '../../../../src-main/records/reading/partition-source.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient

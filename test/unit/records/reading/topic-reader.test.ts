@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { TopicReader } from '../../../../src-main/records/reading/topic-reader.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 it.each([
   [2, []],

@@ -3,7 +3,7 @@ import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages
 import { batchHeaderBytes } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { findCacheableTopics, type RemoteCache, VerifiedLogs } from '../../../../src-main/records/reading/cache/verified-logs.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 const logId = 7
 

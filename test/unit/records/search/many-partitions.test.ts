@@ -5,7 +5,7 @@ import { contract } from '../../../../src-main/contract/contract.ts'
 import { kafkaSource } from '../../../../src-main/records/reading/kafka-source.ts'
 import { computeHistogram, createHistogramCache } from '../../../../src-main/records/search/histogram.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 const { signal } = new AbortController()
 let cluster: ScriptedCluster

@@ -13,7 +13,7 @@ import { createTopicFormats } from '../../../../src-main/records/reading/topic-f
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { scan } from '../../../../src-main/records/search/scan-loop.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 type Value = string | Buffer | null
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { type RecordSelection, resolveSelection } from '../../../../src-main/records/search/record-selection.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 /** Resolves a selection on two partitions, with the offsets 0 to 9 and 4 to 9. */
 async function resolveRanges(fields: Partial<RecordSelection>): Promise<string[]> {

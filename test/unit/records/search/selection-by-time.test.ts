@@ -7,7 +7,7 @@ import { inTimeRange, lateOffsets } from '../../../../src-main/records/reading/t
 import { countNewRecords } from '../../../../src-main/records/search/new-records.ts'
 import { type RecordSelection, resolveSelection } from '../../../../src-main/records/search/record-selection.ts'
 import { scriptedCluster, zeroTopicId } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 /** The timestamps of each partition's records. */
 type Timestamps = readonly (readonly number[])[]

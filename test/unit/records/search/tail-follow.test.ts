@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { RequestOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import type { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.ts'
@@ -7,10 +7,13 @@ import type { SetTailItem } from '../../../../src-main/contract/views/search.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { tailTopicSet } from '../../../../src-main/records/topic-set/tail-topic-set.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 import { soon } from '../../client/soon.ts'
 import { env } from '../../../helpers/system/loopback.ts'
 import { listGaps } from '../../../../src-main/contract/coverage.ts'
+
+/** Shortens the pauses between polls. The client's timeouts are longer, and stay. */
+const timers: typeof env.timers = { ...env.timers, after: (ms, run) => env.timers.after(ms <= 500 ? ms / 5 : ms, run) }
 
 let cluster: ScriptedCluster
 let client: KafkaClient
@@ -19,9 +22,11 @@ beforeEach(async () => {
   cluster = await scriptedCluster(1)
   cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [1] })
   skippedMs = 0
-  client = cluster.client({}, { clock: { ...env.clock, monotonicMs: () => env.clock.monotonicMs() + skippedMs } })
+  const clock = { ...env.clock, monotonicMs: () => env.clock.monotonicMs() + skippedMs }
+  client = cluster.client({ connectTimeoutMs: 5_000 }, { clock, timers })
+  // Unlike `afterEach`, this runs after the tails have stopped.
+  onTestFinished(() => client.close())
 })
-afterEach(() => client.close())
 
 /** Follows the topic from these offsets. `look` returns the `partition/offset` of each received record. */
 function following(offsets: readonly (number | null)[], input: object = {}) {

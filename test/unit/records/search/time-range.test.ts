@@ -16,7 +16,7 @@ import type { TransferProgress } from '../../../../src-main/contract/views/trans
 import { exportRecords } from '../../../../src-main/transfer/export/export.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
 import type { ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 import { env } from '../../../helpers/system/loopback.ts'
 import { parseSelection } from '../../../../src-main/cli/own/records/selection-options.ts'
 

@@ -12,7 +12,7 @@ import { resolveStart } from '../../../../src-main/records/reading/start-offsets
 import { scan } from '../../../../src-main/records/search/scan-loop.ts'
 import { exportRecords } from '../../../../src-main/transfer/export/export.ts'
 import { scriptedCluster, type ScriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 let cluster: ScriptedCluster
 let client: KafkaClient

@@ -5,7 +5,7 @@ import { contract } from '../../../../src-main/contract/contract.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { computeStats } from '../../../../src-main/records/stats/compute-stats.ts'
 import { type ScriptedCluster, scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 const baseMs = Date.UTC(2026, 10, 20)
 

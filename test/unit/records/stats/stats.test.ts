@@ -27,7 +27,7 @@ import { LatestRecords } from '../../../../src-main/records/stats/latest-records
 import { NumberSummary } from '../../../../src-main/records/stats/number-summary.ts'
 import { ValueCounts } from '../../../../src-main/records/stats/value-counts.ts'
 import { scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { ScriptedLog } from '../../../helpers/fakes/scripted-log.ts'
 
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
 const baseMs = Date.UTC(2026, 10, 20)

@@ -2,13 +2,13 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { watched } from '../../../src-main/base/scheduling/watch.ts'
-import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
-import { openLocalRegistry, openLocalRegistryAt } from '../../../src-main/startup/local-registry.ts'
+import { watched } from '../../src-main/base/scheduling/watch.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
+import { openLocalRegistry, openLocalRegistryAt } from '../../src-main/startup/local-registry.ts'
 // The registry imports this on first use, which would count against the time limit of a test.
-import '../../../src-main/schema-registry/registry-connection.ts'
-import { freePortRun } from '../../helpers/system/free-ports.ts'
-import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import '../../src-main/schema-registry/registry-connection.ts'
+import { freePortRun } from '../helpers/system/free-ports.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 const stopped: LocalClusterView = {
   state: 'stopped',

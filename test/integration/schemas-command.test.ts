@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
-import { runCli } from '../../../helpers/app/run-cli.ts'
-import { createInMemoryRegistry } from '../../../helpers/fakes/in-memory-registry.ts'
-import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
-import { moveDataDirectory } from '../../../helpers/system/platform.ts'
-import { scratchFolder } from '../../../helpers/system/scratch-folder.ts'
+import { runCli } from '../helpers/app/run-cli.ts'
+import { createInMemoryRegistry } from '../helpers/fakes/in-memory-registry.ts'
+import { mockRegistry } from '../helpers/fakes/mock-registry.ts'
+import { moveDataDirectory } from '../helpers/system/platform.ts'
+import { scratchFolder } from '../helpers/system/scratch-folder.ts'
 
 type Field = readonly [name: string, type: unknown, fallback?: unknown]
 const record = (name: string, ...fields: readonly Field[]) =>

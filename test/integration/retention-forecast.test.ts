@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
-import { forecastReplica } from '../../../../src-main/storage-inspection/forecast/storage-forecast.ts'
-import { SegmentTimes, toReplicaLog } from '../../../../src-main/storage-inspection/forecast/stored-replica.ts'
-import { listStoredFiles } from '../../../../src-main/storage-inspection/segments/stored-segments.ts'
+import { forecastReplica } from '../../src-main/storage-inspection/forecast/storage-forecast.ts'
+import { SegmentTimes, toReplicaLog } from '../../src-main/storage-inspection/forecast/stored-replica.ts'
+import { listStoredFiles } from '../../src-main/storage-inspection/segments/stored-segments.ts'
 import { copyFiles, randomLog, steps, type RandomLog } from './random-log.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

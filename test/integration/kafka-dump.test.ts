@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { openDirectoryCalls } from '../../../helpers/app/directory-calls.ts'
-import { comparableLine, storageAsDumped } from '../../../helpers/checks/storage-as-dumped.ts'
-import { dumpedFiles, recordedDump, valuesIn } from '../../../helpers/clients/kafka-dump.ts'
-import { unpackRecording } from '../../../helpers/data/recorded-directories.ts'
+import { openDirectoryCalls } from '../helpers/app/directory-calls.ts'
+import { comparableLine, storageAsDumped } from '../helpers/checks/storage-as-dumped.ts'
+import { dumpedFiles, recordedDump, valuesIn } from '../helpers/clients/kafka-dump.ts'
+import { unpackRecording } from '../helpers/data/recorded-directories.ts'
 
 const partitions = ['orders-0', 'orders-1', 'profiles-0', '__consumer_offsets-0', '__transaction_state-0', '__cluster_metadata-0']
 

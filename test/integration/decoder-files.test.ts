@@ -1,12 +1,8 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import {
-  type CustomDecoder,
-  customDecoder,
-  type CustomOptions,
-} from '../../../../src-main/formats/decoders/custom/custom-decoder.ts'
-import { type ChosenDecoder, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { decoderOfFiles } from '../../../helpers/data/decoder-files.ts'
+import { type CustomDecoder, customDecoder, type CustomOptions } from '../../src-main/formats/decoders/custom/custom-decoder.ts'
+import { type ChosenDecoder, newDecoding } from '../../src-main/formats/decoders/decoding.ts'
+import { decoderOfFiles } from '../helpers/data/decoder-files.ts'
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
 

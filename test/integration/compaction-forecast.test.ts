@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { CompactionForecast, CompactionForecastItem } from '../../../../src-main/contract/views/forecast.ts'
-import { forecastCompaction } from '../../../../src-main/storage-inspection/forecast/compaction-forecast.ts'
-import type { CompactionRequest } from '../../../../src-main/storage-inspection/forecast/compaction-forecast.ts'
-import { readAll, type StoredRecord } from '../../../helpers/fakes/storage-env.ts'
+import type { CompactionForecast, CompactionForecastItem } from '../../src-main/contract/views/forecast.ts'
+import { forecastCompaction } from '../../src-main/storage-inspection/forecast/compaction-forecast.ts'
+import type { CompactionRequest } from '../../src-main/storage-inspection/forecast/compaction-forecast.ts'
+import { readAll, type StoredRecord } from '../helpers/fakes/storage-env.ts'
 import { randomLog, smallSegments, steps, type RandomLog } from './random-log.ts'
 
 const { signal } = new AbortController()

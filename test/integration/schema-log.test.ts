@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { Admin, Producer } from '../../../broker-core/client/node/index.ts'
-import { recordOf, type RegistryChange } from '../../../src-main/schema-registry/storage/records.ts'
-import { RegistryState } from '../../../src-main/schema-registry/storage/registry-state.ts'
-import { SchemaLog, schemasPartition } from '../../../src-main/schema-registry/storage/schema-log.ts'
-import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { Admin, Producer } from '../../broker-core/client/node/index.ts'
+import { recordOf, type RegistryChange } from '../../src-main/schema-registry/storage/records.ts'
+import { RegistryState } from '../../src-main/schema-registry/storage/registry-state.ts'
+import { SchemaLog, schemasPartition } from '../../src-main/schema-registry/storage/schema-log.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 const modeOf = (subject: string): RegistryChange => ({ kind: 'mode', subject, mode: 'READONLY' })
 

@@ -2,11 +2,11 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { knownRecords, type Lag } from '../../../../src-main/contract/lag.ts'
-import { storedSampleIntervalMs } from '../../../../src-main/contract/limits.ts'
-import { dayMs, hourMs } from '../../../../src-main/shared/time/time-units.ts'
-import { createHistoryFolder, fakeTracker, type TestStore } from '../../../helpers/data/lag-history.ts'
-import { seededRandom } from '../../../helpers/simulation/sim-random.ts'
+import { knownRecords, type Lag } from '../../src-main/contract/lag.ts'
+import { storedSampleIntervalMs } from '../../src-main/contract/limits.ts'
+import { dayMs, hourMs } from '../../src-main/shared/time/time-units.ts'
+import { createHistoryFolder, fakeTracker, type TestStore } from '../helpers/data/lag-history.ts'
+import { seededRandom } from '../helpers/simulation/sim-random.ts'
 
 // The polls cross midnight, and so the end of a file.
 const startMs = Date.parse('2026-11-21T23:58:00Z')

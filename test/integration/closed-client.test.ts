@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { createClient } from '../../../broker-core/client/connect-cluster.ts'
-import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
-import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
-import { createWithKafkajs } from '../../helpers/clients/kafkajs-topic.ts'
+import { createClient } from '../../broker-core/client/connect-cluster.ts'
+import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
+import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
+import { createWithKafkajs } from '../helpers/clients/kafkajs-topic.ts'
 
 it('a consumer fails its poll, and stops fetching, when the client that it shares is closed while it connects', async () => {
   const cluster = await startCluster({ brokers: 1 })

@@ -6,8 +6,8 @@ import { basename, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build } from 'vite'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { openSettings } from '../../../src-main/settings/settings.ts'
-import { projectFolder } from '../../helpers/app/serve-process.ts'
+import { openSettings } from '../../src-main/settings/settings.ts'
+import { projectFolder } from '../helpers/app/serve-process.ts'
 
 function newPath(): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-unit-'))

@@ -2,17 +2,17 @@ import { readFileSync } from 'node:fs'
 import { connect, type AddressInfo } from 'node:net'
 import * as tls from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { errorCode } from '../../../broker-core/kafka/model/kafka-errors.ts'
-import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
-import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
-import { apiVersions } from '../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
-import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
-import { testConnection } from '../../../src-main/connections/test-connection.ts'
-import type { ClientSecurity } from '../../../src-main/connections/authentication/credentials.ts'
-import { createFakeDispatch, server } from '../../helpers/system/loopback.ts'
-import { bulk } from '../../helpers/project/bulk.ts'
+import { errorCode } from '../../broker-core/kafka/model/kafka-errors.ts'
+import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
+import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
+import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-versions.ts'
+import { saslAuthenticate } from '../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
+import { testConnection } from '../../src-main/connections/test-connection.ts'
+import type { ClientSecurity } from '../../src-main/connections/authentication/credentials.ts'
+import { createFakeDispatch, server } from '../helpers/system/loopback.ts'
+import { bulk } from '../helpers/project/bulk.ts'
 
-const pem = (name: string) => readFileSync(new URL(`../../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')
+const pem = (name: string) => readFileSync(new URL(`../fixtures/tls/${name}.pem`, import.meta.url), 'utf8')
 const trusting: ClientSecurity['tls'] = { caPem: pem('root-certificate') }
 const apiKeys = [3, 17, 18, 36].map(apiKey => ({ apiKey, minVersion: 0, maxVersion: apiKey === 3 ? 12 : 4 }))
 const zoe = { mechanism: 'PLAIN', username: 'zoe', password: 's3cret' } as const

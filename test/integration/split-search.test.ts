@@ -1,19 +1,19 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { browseRecords } from '../../../../src-main/records/browse/browse-records.ts'
-import { parseSelection } from '../../../../src-main/cli/own/records/selection-options.ts'
-import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import { browseRecords } from '../../src-main/records/browse/browse-records.ts'
+import { parseSelection } from '../../src-main/cli/own/records/selection-options.ts'
+import { newDecoding } from '../../src-main/formats/decoders/decoding.ts'
 import {
   createReplicaFactory,
   createReplicaHost,
   describeChoice,
   describeSources,
-} from '../../../../src-main/formats/decoders/decoding-replica.ts'
-import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
-import { bulk } from '../../../helpers/project/bulk.ts'
-import { ManualTime } from '../../../helpers/waiting/manual-time.ts'
-import { createFakeThreads } from '../../../helpers/fakes/scan-threads.ts'
+} from '../../src-main/formats/decoders/decoding-replica.ts'
+import { readSchemas } from '../../src-main/formats/decoders/schemas/local-schemas.ts'
+import { bulk } from '../helpers/project/bulk.ts'
+import { ManualTime } from '../helpers/waiting/manual-time.ts'
+import { createFakeThreads } from '../helpers/fakes/scan-threads.ts'
 import {
   createPlainBatches,
   exportToText,

@@ -1,17 +1,17 @@
 // Compares a selection with a naive model, on logs with late timestamps, transactions of every outcome, and compaction.
 import { array, assert, asyncProperty, constant, constantFrom, integer, oneof, option, record } from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
-import { listOffsets } from '../../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
-import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
-import { parseSelection } from '../../../../src-main/cli/own/records/selection-options.ts'
-import { contract } from '../../../../src-main/contract/contract.ts'
-import type { BrowseItem } from '../../../../src-main/contract/views/browse.ts'
-import { findFailingGaps } from '../../../../src-main/contract/coverage.ts'
-import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { emitPrintedRecords } from '../../../../src-main/records/browse/emit-records.ts'
-import { type ScriptedCluster, scriptedCluster } from '../../../helpers/fakes/scripted-cluster.ts'
-import { env } from '../../../helpers/system/loopback.ts'
-import { ScriptedLog } from '../../client/scripted-log.ts'
+import { listOffsets } from '../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
+import { describeConfigs } from '../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
+import { parseSelection } from '../../src-main/cli/own/records/selection-options.ts'
+import { contract } from '../../src-main/contract/contract.ts'
+import type { BrowseItem } from '../../src-main/contract/views/browse.ts'
+import { findFailingGaps } from '../../src-main/contract/coverage.ts'
+import { newDecoding } from '../../src-main/formats/decoders/decoding.ts'
+import { emitPrintedRecords } from '../../src-main/records/browse/emit-records.ts'
+import { type ScriptedCluster, scriptedCluster } from '../helpers/fakes/scripted-cluster.ts'
+import { env } from '../helpers/system/loopback.ts'
+import { ScriptedLog } from '../helpers/fakes/scripted-log.ts'
 
 const toMs = (minute: number): number => Date.UTC(2026, 2, 10, 10, minute)
 const minute = integer({ min: 0, max: 9 })

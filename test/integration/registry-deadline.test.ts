@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { runBeforeDeadline } from '../../../src-main/schema-registry/http/deadline.ts'
-import { openSchemaRegistry } from '../../../src-main/schema-registry/schema-registry.ts'
-import { startCluster } from '../../helpers/clusters/in-process-cluster.ts'
+import { runBeforeDeadline } from '../../src-main/schema-registry/http/deadline.ts'
+import { openSchemaRegistry } from '../../src-main/schema-registry/schema-registry.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 
 it('starts no work after the deadline has passed', async () => {
   const work = vi.fn<() => Promise<void>>(() => Promise.resolve())

@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
-import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
-import type { Log } from '../../../../broker-core/broker/storage/log.ts'
-import { append, codecs, createTestLog, testStorage, type TestStorage } from '../../../helpers/fakes/storage-env.ts'
+import { encodeTransactionMarker } from '../../broker-core/kafka/records/control-records.ts'
+import type { Log } from '../../broker-core/broker/storage/log.ts'
+import { append, codecs, createTestLog, testStorage, type TestStorage } from '../helpers/fakes/storage-env.ts'
 
 export const startMs = 1_700_000_000_000
 

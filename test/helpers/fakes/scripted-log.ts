@@ -10,8 +10,8 @@ import {
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import { type BatchToWrite, encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../../broker-core/kafka/records/control-records.ts'
-import { env } from '../../helpers/system/loopback.ts'
-import type { ScriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
+import { env } from '../system/loopback.ts'
+import type { ScriptedCluster } from './scripted-cluster.ts'
 
 /** The smallest message of the oldest format. */
 const messageBytesMin = 26
