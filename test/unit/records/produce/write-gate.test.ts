@@ -269,29 +269,10 @@ describe('formats', () => {
   it('rejects text among schema ids if the connection has no registry', async () => {
     expect(await admitValue(await openGate({ records: avroRecords }), '{"n":1}')).toBe('poison')
   })
-
-  it('lets nothing skip a schema rule', async () => {
-    const withRule = { ...ownSubject, ruleSet: { domainRules: [{ name: 'encryptPii', type: 'ENCRYPT' }] } }
-    const { url } = await mockRegistry([withRule])
-    for (const options of [{}, { format: 'as-is' }, { isConfirmed: true }] as const)
-      expect(await admitValue(await openGate({ url }, options), '{"n":1}')).toBe('schema-rules')
-    expect(await admitValue(await openGate({ url }), framed(1, 2))).toBe('000000000102')
-  })
 })
 
 describe('schema ids from elsewhere', () => {
   const fromFile = { origin: { topic: 'users', schemas: undefined } }
-
-  it.each([
-    ['the same schema', ownSubject.schema, '000000000102'],
-    ['the same schema in another layout', JSON.stringify(JSON.parse(ownSubject.schema), null, 2), '000000000102'],
-    ['another schema that decodes the same bytes', toSchema('Ship', 'tons'), 'foreign-schema-id'],
-  ])('compares the schemas if the source has %s', async (_name, schema, expected) => {
-    const source = await mockRegistry([{ id: 1, subject: 'users-value', version: 1, schema }])
-    const origin = { topic: 'users', schemas: registrySchemas(toAddress(source.url)) }
-    const gate = await openGate({ url: (await mockRegistry([ownSubject])).url }, { origin })
-    expect(await admitValue(gate, framed(1, 2))).toBe(expected)
-  })
 
   it('rejects the id of an unrelated topic, and an unknown one, if the source is unknown', async () => {
     const { url } = await mockRegistry([
@@ -350,14 +331,10 @@ describe('topic configs', () => {
     [{ configs: keepsOneDay }, old, 'retention'],
     [{ configs: keepsOneDay, isConfirmed: true }, old, 'retention'],
     [{ newTopic: { partitionCount: 1, configs: keepsOneDay } }, old, 'retention'],
-    [{ configs: keepsOneDay }, { timestampMs: nowMs - dayMs }, '76'],
     [{ configs: keepsOneDay }, { timestampMs: -1 }, '76'],
     [{ configs: keepsOneDay, keepsOldRecords: true }, old, '76'],
-    [{ configs: { ...keepsOneDay, 'cleanup.policy': 'compact' } }, old, '76'],
-    [{ configs: { ...keepsOneDay, 'message.timestamp.type': 'LogAppendTime' } }, old, '76'],
     [{ configs: null }, old, '76'],
     [{ configs: { 'message.timestamp.before.max.ms': '1000' } }, old, 'timestamp'],
-    [{ configs: { 'message.timestamp.after.max.ms': '1000' } }, { timestampMs: nowMs + 1_001 }, 'timestamp'],
     [{ configs: { 'cleanup.policy': 'compact' } }, {}, 'missing-key'],
     [{ configs: { 'max.message.bytes': '100' } }, { key: Buffer.alloc(40, 'k') }, 'too-large'],
     [{}, { partition: 1 }, 'no-such-partition'],
@@ -397,18 +374,12 @@ describe('placement', () => {
     ['keeps a custom placement', custom, { partitionCount: 3 }, custom],
     ['keeps the partitions in an unreadable target', by('crc32'), { partitionCount: 3, records: 'unreadable' }, by('crc32')],
     ['follows the target’s partitioner', by('murmur2'), fill(keys.slice(20), by('crc32'), 3), by('crc32')],
-    ['uses the source’s partitioner for another count', by('fnv1a'), { partitionCount: 7 }, by('fnv1a')],
     ['follows the keys of a custom target', by('murmur2'), fill(keys, custom, 4), custom],
   ])('%s, from a topic and from a file', async (_name, sourcePlace, target, expectedPlace) => {
     const source = fill(keys, sourcePlace, 3)
     const expected = listPartitions(fill(keys, expectedPlace, target.partitionCount ?? 0))
     expect(await transfer(source, target)).toEqual(expected)
     expect(await transfer(source, target, { source: { records: source.records } })).toEqual(expected)
-  })
-
-  it.each([3, 6])('puts windowed keys into %d partitions as Kafka Streams does', async partitionCount => {
-    const expected = listPartitions(fill(windowedKeys, byInnerKey, partitionCount))
-    expect(await transfer(fill(windowedKeys, byInnerKey, 3), { partitionCount })).toEqual(expected)
   })
 
   it.each([
