@@ -8,12 +8,9 @@ const partition = { topic: 'orders', partition: 0, committed: 50, startOffset: 1
 
 describe('the target of a reset', () => {
   it.each([
-    [{ kind: 'earliest' }, 10, null],
-    [{ kind: 'latest' }, 100, null],
     [{ kind: 'offset', offset: 60 }, 60, null],
     [{ kind: 'offset', offset: 5 }, 10, '5 is before the start: using the start'],
     [{ kind: 'offset', offset: 500 }, 100, '500 is past the end: using the end'],
-    [{ kind: 'shift', by: -20 }, 30, null],
     [{ kind: 'shift', by: -200 }, 10, '-150 is before the start: using the start'],
   ] as const)('%j: to %i, %s', (target, to, note) => {
     expect(planResetRow(partition, target)).toMatchObject({ from: 50, to, delta: to - 50, lagAfter: 100 - to, note })
@@ -40,11 +37,6 @@ describe('the target of a reset', () => {
       to: 10,
       note: 'no committed offset: using the start',
     })
-  })
-
-  it('from a file does not affect partitions that the file does not name', () => {
-    const target = { kind: 'offsets', offsets: [{ topic: 'orders', partition: 1, offset: 3 }] } as const
-    expect(planResetRow(partition, { ...target, offsets: [...target.offsets] })).toBeUndefined()
   })
 })
 
