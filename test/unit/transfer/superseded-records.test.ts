@@ -5,7 +5,7 @@ import { WriteGate } from '../../../src-main/records/produce/write-check/write-g
 import { findSupersededIds, type PlannedWrite } from '../../../src-main/transfer/dead-letters/superseded-records.ts'
 import { createMetadataClient, openEmptyCheck } from '../../helpers/app/write-check.ts'
 import { scriptedCluster } from '../../helpers/fakes/scripted-cluster.ts'
-import { ScriptedLog } from '../client/scripted-log.ts'
+import { ScriptedLog } from '../../helpers/fakes/scripted-log.ts'
 
 const topic = 'prices'
 const { signal } = new AbortController()
