@@ -2,7 +2,7 @@
 openapi: 3.1.0
 info:
   title: Brokerbench
-  version: 0.8.0
+  version: 0.9.0
   description: Controls a Kafka cluster for tests.
 servers:
   - url: http://127.0.0.1:{port}/api
