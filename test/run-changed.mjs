@@ -23,6 +23,7 @@ Selects the quick tests that import an uncommitted change, and the tests of its 
   PATH…           these files or folders instead of the changes`
 const pollMs = 500
 const say = text => process.stdout.write(`${text}\n`)
+const chooseReporter = withoutTerminal => `--reporter=${process.stdout.isTTY ? 'dot' : withoutTerminal}`
 const listGitPaths = (command, ...args) => (runGit(command, '-z', ...args) ?? '').split('\0').filter(Boolean)
 
 requireNode()
@@ -157,12 +158,12 @@ async function runBrowserSpecs(specs) {
     say(`The browser specs cannot run: ${chromium.reason}`)
     return 1
   }
-  const args = ['node_modules/@playwright/test/cli.js', 'test', '--config', 'test/e2e', '--reporter=dot', ...specs]
+  const args = ['node_modules/@playwright/test/cli.js', 'test', '--config', 'test/e2e', chooseReporter('list'), ...specs]
   return await runNode(args, { CHROME_PATH: chromium.path })
 }
 
 async function runVitestFiles(tests, args, env) {
-  const common = ['run', `--maxWorkers=${availableParallelism()}`, '--silent=passed-only', '--reporter=dot']
+  const common = ['run', `--maxWorkers=${availableParallelism()}`, '--silent=passed-only', chooseReporter('minimal')]
   return await withTestList(tests, listEnv =>
     runNode(['node_modules/vitest/vitest.mjs', ...common, ...args], { ...env, ...listEnv }),
   )

@@ -1,11 +1,12 @@
-// Installs what is missing, runs a tier (see CONTRIBUTING.md), and ends with the slowest files, with what failed or did not run, and with
-// one line of counts. `--list` prints the names of the suites as JSON, for a CI that gives each its own job.
+// Installs what is missing, runs a tier (see CONTRIBUTING.md), and ends with what failed or did not run, and with one line of
+// counts. `--list` prints the names of the suites as JSON, for a CI that gives each its own job.
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { ensureDependencies, fail, projectFolder, requireNode } from '../src-main/setup/steps.mjs'
 import { runGit } from './setup/git.mjs'
 import { PassedSuites } from './setup/passed-suites.mjs'
-import { closingLines, countsLine } from './setup/outcomes.mjs'
+import { closingLines, countsLine, formatFileTimes } from './setup/outcomes.mjs'
 import { findRequirements } from './setup/find-requirements.mjs'
 import { endSuiteProcesses, runSuites } from './setup/run-suites.mjs'
 import { decideSuites, findChangesSinceRelease } from './setup/suite-inputs.mjs'
@@ -52,6 +53,8 @@ const results = await runSuites(remaining, {
   say,
   onResult: result => passed.record(result, revision),
 }).catch(error => fail(error.message))
+mkdirSync(join(projectFolder, 'test-results'), { recursive: true })
+writeFileSync(join(projectFolder, 'test-results', `times-${tier}.tsv`), formatFileTimes(results))
 const { lines, total } = closingLines(results, isStrict)
 for (const line of remaining.length > 0 ? lines : ['Every suite has already passed.']) say(line)
 for (const { name } of passedEarlier) say(`not repeated: ${name}: it passed on ${passed.findRevision(name)}; this is ${revision}`)

@@ -16,6 +16,10 @@ export function checkedOutcome(outcome: Outcome | undefined, status: number): Ou
 
 export function countsOf(outcome: Outcome): Readonly<Record<'passed' | 'failed' | 'skipped', number>>
 
+export function describeSuite(suite: Extract<EndedSuite, { outcome: Outcome }>): string
+
+export function formatFileTimes(suites: readonly EndedSuite[]): string
+
 export function closingLines(
   suites: readonly EndedSuite[],
   isStrict: boolean,

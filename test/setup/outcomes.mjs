@@ -1,8 +1,8 @@
-// Turns what the test runners report into the closing lines of a run. An outcome is
+// Turns what the test runners report into the lines of a run. An outcome is
 // { files: [{ path, seconds, errors, tests: [{ name, state, remark }] }], errors }, where `errors` happened outside of any test.
 import { stripVTControlCharacters } from 'node:util'
 
-const slowestCount = 20
+const slowestCount = 3
 const lineMax = 500
 
 /** A check that passes or fails as a whole, such as the linter. */
@@ -65,8 +65,6 @@ export function closingLines(suites, isStrict) {
   const total = { passed: 0, failed, skipped: absent.length - failed }
   for (const { outcome } of ran) for (const [key, count] of Object.entries(countsOf(outcome))) total[key] += count
   const lines = [
-    ...slowestLines(ran.flatMap(suite => suite.outcome.files)),
-    ...ran.map(({ name, outcome, seconds }) => `${name}: ${countsLine(countsOf(outcome))}, ${seconds.toFixed(1)} s`),
     ...ran.flatMap(({ name, outcome }) => failuresOf(outcome).map(failure => `failed: ${name}: ${failure}`)),
     ...ran.flatMap(({ name, outcome }) => outcome.files.flatMap(skipsOf).map(skip => `did not run: ${name}: ${skip}`)),
     ...absent.map(({ name, reason }) => `did not run: ${name}: ${reason}`),
@@ -74,9 +72,21 @@ export function closingLines(suites, isStrict) {
   return { lines, total }
 }
 
-function slowestLines(files) {
-  const slowest = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestCount)
-  return ['The slowest files:', ...slowest.map(({ path, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${path}`), '']
+/** A suite's counts, time and slowest files, in one line. */
+export function describeSuite({ name, outcome, seconds }) {
+  const summary = `${name}: ${countsLine(countsOf(outcome))}, ${seconds.toFixed(1)} s`
+  if (outcome.files.length < 2) return summary
+  const slowest = outcome.files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestCount)
+  return `${summary} (slowest: ${slowest.map(file => `${file.path} ${file.seconds.toFixed(1)} s`).join(', ')})`
+}
+
+/** The seconds, suite and path of every file, as tab-separated lines with the slowest first. */
+export function formatFileTimes(suites) {
+  return suites
+    .flatMap(({ name, outcome }) => outcome?.files.map(file => ({ ...file, suite: name })) ?? [])
+    .sort((a, b) => b.seconds - a.seconds)
+    .map(({ seconds, suite, path }) => `${seconds.toFixed(1)}\t${suite}\t${path}\n`)
+    .join('')
 }
 
 function failuresOf({ files, errors }) {

@@ -1,11 +1,12 @@
-// Runs several suites at the same time. The output of a suite is kept in a file and printed when the suite ends, so that outputs do not mix.
+// Runs several suites at the same time. A suite's output is kept in a file, so that outputs do not mix, and is printed only if it fails.
 import { spawn } from 'node:child_process'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { stripVTControlCharacters } from 'node:util'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
-import { countsLine, countsOf } from './outcomes.mjs'
+import { countsOf, describeSuite } from './outcomes.mjs'
 import { chooseNextSuite } from './scheduling.mjs'
 
 const running = new Set()
@@ -28,7 +29,7 @@ export async function runSuites(suites, { cores, requirements, say, onResult }) 
   const ready = requirements.then(value => (found = value))
   const start = async suite => {
     const missing = suite.needs.map(need => found[need]).find(need => need.reason)
-    results.set(suite, { name: suite.name, ...(missing ?? (await runSuite(suite, found, say))) })
+    results.set(suite, { name: suite.name, ...(missing ?? (await runSuite(suite, found, { say, isTerminal: process.stdout.isTTY }))) })
     onResult(results.get(suite))
   }
   const buildJob = {}
@@ -52,16 +53,22 @@ async function build() {
   if ((await node(['test/setup/build.mjs'], 'inherit')) !== 0) throw new Error('The tests cannot run without the build.')
 }
 
-async function runSuite(suite, found, say) {
+export async function runSuite(suite, found, { say, isTerminal }) {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-suite-'))
   const path = join(folder, 'output')
   const output = openSync(path, 'w')
   const startedAt = performance.now()
-  say(`${suite.name} …`)
+  if (isTerminal) say(`${suite.name} …`)
   try {
     const outcome = await suite.run(output, found)
-    say(`\n== ${suite.name}: ${countsLine(countsOf(outcome))}\n${readFileSync(path, 'utf8')}`)
-    return { outcome, seconds: (performance.now() - startedAt) / 1000 }
+    const result = { outcome, seconds: (performance.now() - startedAt) / 1000 }
+    say(describeSuite({ name: suite.name, ...result }))
+    if (countsOf(outcome).failed > 0) {
+      const text = readFileSync(path, 'utf8')
+      // Some tools colour their output even with FORCE_COLOR=0.
+      say(isTerminal ? text : stripVTControlCharacters(text))
+    }
+    return result
   } finally {
     closeSync(output)
     rmSync(folder, { recursive: true, force: true })

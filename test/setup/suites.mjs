@@ -1,6 +1,6 @@
 // The ways to run a suite, with one worker. Each prints to the open file `output`, and resolves with an outcome as `outcomes.mjs` describes it.
 import { spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
@@ -17,7 +17,7 @@ export async function runCheck([file, ...args], output) {
 export function runVitest(projects, output, env, options = []) {
   return withTemporaryFile(async report => {
     const tool = join(projectFolder, 'node_modules', 'vitest', 'vitest.mjs')
-    const reporters = ['--reporter=dot', '--reporter=./test/setup/vitest-report.mjs']
+    const reporters = ['--reporter=minimal', '--reporter=./test/setup/vitest-report.mjs']
     const args = ['run', '--maxWorkers=1', '--silent=passed-only', ...reporters, ...projects.map(name => `--project=${name}`)]
     const status = await node([tool, ...args, ...options], output, { ...env, BROKERBENCH_REPORT: report })
     return checkedOutcome(readReport(report), status)
@@ -30,10 +30,15 @@ export function runPlaywright(project, output, env, options = []) {
     const config = join(projectFolder, 'test', 'e2e', 'playwright.config.ts')
     // Playwright empties its output folder when it starts, so each shard has its own.
     const results = join('test-results', [project, ...options].join('').replaceAll(/\W+/g, '-'))
-    const args = ['test', '--config', config, '--project', project, '--workers=1', '--reporter=dot,json', '--output', results]
+    const args = ['test', '--config', config, '--project', project, '--workers=1', '--reporter=json', '--output', results]
     const status = await node([tool, ...args, ...options], output, { ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report })
     const result = readReport(report)
-    return checkedOutcome(result && outcomeOfPlaywright(result), status)
+    const outcome = checkedOutcome(result && outcomeOfPlaywright(result), status)
+    // Each of Playwright's own text reporters also prints the tests that pass.
+    for (const { path, tests } of outcome.files)
+      for (const { name, state, remark } of tests) if (state === 'failed') writeSync(output, `${path}: ${name}\n${remark}\n\n`)
+    for (const error of outcome.errors) writeSync(output, `${error}\n`)
+    return outcome
   })
 }
 

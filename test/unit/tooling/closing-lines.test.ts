@@ -1,5 +1,7 @@
+import { writeSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { checkedOutcome, closingLines, type Outcome } from '../../setup/outcomes.mjs'
+import { checkedOutcome, closingLines, describeSuite, formatFileTimes, type Outcome } from '../../setup/outcomes.mjs'
+import { runSuite } from '../../setup/run-suites.mjs'
 
 type File = Outcome['files'][number]
 
@@ -46,8 +48,29 @@ it.each([
   expect(closingLines([suite], false).total.failed).toBe(1)
 })
 
-it('lists the twenty slowest files, the slowest first', () => {
-  const files = Array.from({ length: 30 }, (_, seconds) => fileWith([passing], { path: `${seconds}.test.ts`, seconds }))
-  const listed = closingLines([suiteOf(files)], false).lines.flatMap(line => /(\d+)\.test\.ts$/.exec(line)?.[1] ?? [])
-  expect(listed.map(Number)).toEqual(Array.from({ length: 20 }, (_, index) => 29 - index))
+const timedFiles = [2, 10, 0.5, 3].map((seconds, index) => fileWith([passing], { path: `${index}.test.ts`, seconds }))
+
+it('gives a suite one line, with its time and its three slowest files', () => {
+  expect(describeSuite(suiteOf(timedFiles))).toBe(
+    'unit: 4 passed, 0 failed, 0 skipped, 1.0 s (slowest: 1.test.ts 10.0 s, 3.test.ts 3.0 s, 0.test.ts 2.0 s)',
+  )
+})
+
+it('records the time of every file, the slowest first', () => {
+  expect(formatFileTimes([{ name: 'window', reason: 'no display' }, suiteOf(timedFiles)])).toBe(
+    '10.0\tunit\t1.test.ts\n3.0\tunit\t3.test.ts\n2.0\tunit\t0.test.ts\n0.5\tunit\t2.test.ts\n',
+  )
+})
+
+it.each([
+  ['passed', [expect.stringMatching(/^unit: 1 passed/)]],
+  ['failed', [expect.stringMatching(/^unit: 0 passed, 1 failed/), 'the details']],
+])('without a terminal, prints plain text, and the output only of a failed suite (%s)', async (state, expected) => {
+  const run = (output: number) => {
+    writeSync(output, '\u001B[31mthe details\u001B[39m')
+    return { files: [fileWith([{ name: 'one', state }])], errors: [] }
+  }
+  const printed: string[] = []
+  await runSuite({ name: 'unit', run }, {}, { say: (line: string) => printed.push(line), isTerminal: false })
+  expect(printed).toEqual(expected)
 })
