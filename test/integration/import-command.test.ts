@@ -221,6 +221,15 @@ describe('produce', () => {
     expect(await cluster.waitForRecords('templates', 2)).toMatchObject(['k1', 'k2'].map(key => ({ key, ...record })))
   })
 
+  it('writes to the chosen partition, also if that is 0', async () => {
+    await cluster.createTopics([{ name: 'chosen', partitions: 2 }])
+    const send = async (flags: string[], input = '') =>
+      (await runCli(['produce', 'chosen', '-b', cluster.bootstrap, '--key', 'd', ...flags], input)).stdout
+    expect(await send(['--value', 'x'])).toContain('partition 1,')
+    expect(await send(['--value', 'x', '--partition', '0'])).toContain('partition 0,')
+    expect(await send(['--partition', '0'], '{"value":"x"}\n')).toContain('partition 0,')
+  })
+
   it('gives a printed record the current time, unless told to keep its own', async () => {
     const timestampMs = Date.now() - 3_600_000
     const line = `{"partition":0,"offset":9,"timestampMs":${timestampMs},"value":"a"}\n`

@@ -32,6 +32,14 @@ it.each<TlsProperties>([
   expect(new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem))).toBe(true)
 })
 
+it.each([
+  ['https', {}],
+  ['', { takesAnyName: true }],
+  ['none', { takesAnyName: true }],
+] as const)('checks the host name unless the identification algorithm "%s" turns that off', async (algorithm, options) => {
+  expect(await tlsOf({ 'ssl.endpoint.identification.algorithm': algorithm })()).toEqual(options)
+})
+
 it.each<[TlsProperties, RegExp]>([
   [{ 'ssl.truststore.location': 'missing.pem' }, /ssl.truststore.location: there is no file missing.pem/],
   [{ 'ssl.keystore.location': fixture('key-stores/client.p12'), 'ssl.keystore.password': 'x' }, /client.p12\): wrong password/],
