@@ -11,6 +11,7 @@ import { toFailure } from '../../src-main/base/failures.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { CopyProgress } from '../../src-main/contract/views/copy.ts'
 import { rawClient } from '../helpers/clusters/scripted-proxy.ts'
+import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { type ClusterName, clusterIds, replaceableCluster } from '../helpers/clusters/replaceable-cluster.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/app/workbench-in-process.ts'
 import { runCli } from '../helpers/app/run-cli.ts'
@@ -22,13 +23,19 @@ const topics = ['orders', 'produced', 'copied']
 const orderCount = 500
 const namesBoth = new RegExp(`now leads to cluster ${clusterIds.production} instead of cluster ${clusterIds.staging}`)
 const refusal = { kafkaError: 'INCONSISTENT_CLUSTER_ID', retriable: false, message: expect.stringMatching(namesBoth) }
-let remote: Awaited<ReturnType<typeof replaceableCluster>>
+let remote: Awaited<ReturnType<typeof startRemote>>
 let bench: LocalWorkbench
 
 const openBench = () => openLocalWorkbench(join(home, 'brokerbench'), { brokers: 1, port: 0 })
 
+const startRemote = () =>
+  replaceableCluster(async properties => {
+    const cluster = await startCluster({ brokers: 1, properties })
+    return { ...cluster, port: cluster.bootstrap[0]?.port ?? 0 }
+  })
+
 beforeAll(async () => {
-  remote = await replaceableCluster()
+  remote = await startRemote()
   bench = await openBench()
   for (const name of ['production', 'staging'] as const) {
     remote.leadTo(name)

@@ -1,4 +1,5 @@
 import { expect } from '@playwright/test'
+import { startProxiedBroker } from '../../helpers/clusters/proxied-broker.ts'
 import { clusterIds, replaceableCluster } from '../../helpers/clusters/replaceable-cluster.ts'
 import { connectWorkbench } from '../../helpers/app/workbench-call.ts'
 import { createTopics, createTestKafka } from '../../helpers/clients/kafkajs-client.ts'
@@ -6,7 +7,10 @@ import { test } from '../../helpers/app/shared-serve.ts'
 import { openWorkbench } from '../../helpers/app/browser-workbench.ts'
 
 test('stops at a replaced cluster, and moves pages and proxy to it after one confirmation', async ({ page, serve }) => {
-  const remote = await replaceableCluster()
+  const remote = await replaceableCluster(async properties => {
+    const broker = await startProxiedBroker({ properties, requiresPassword: () => false })
+    return { ...broker, port: broker.proxy.port }
+  })
   const workbench = await connectWorkbench(serve.workbench)
   try {
     const profile = { name: 'staging', bootstrap: [remote.address], readOnly: false }

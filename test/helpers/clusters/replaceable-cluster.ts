@@ -1,18 +1,27 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { fetch } from '../../../broker-core/kafka/protocol/messages/01-fetch.ts'
-import { type InProcessCluster, startCluster } from './in-process-cluster.ts'
 
 export const clusterIds = { staging: 'staging-00000000000000', production: 'production-00000000000' } as const
 export type ClusterName = keyof typeof clusterIds
 
-/** Two clusters of one broker each. Both advertise one address, which leads to one of them at a time, as a tunnel does. */
-export async function replaceableCluster() {
+interface SingleBroker {
+  readonly port: number
+  close(): Promise<void>
+}
+
+/**
+ * Two clusters of one broker each. Both advertise one address, which leads to one of them at a time, as a tunnel does.
+ * A browser spec starts them as processes, because Playwright would take most of a minute to compile a broker's sources.
+ */
+export async function replaceableCluster<Cluster extends SingleBroker>(
+  startBroker: (properties: Readonly<Record<string, string>>) => Promise<Cluster>,
+) {
   const sockets = new Set<Socket>()
   let current: ClusterName = 'staging'
   let onFetch: (() => void) | undefined
   const server = createServer(client => {
-    const broker = connect({ ...clusters[current].bootstrap[0], noDelay: true } as { port: number })
+    const broker = connect({ host: '127.0.0.1', port: clusters[current].port, noDelay: true })
     for (const socket of [client, broker]) {
       sockets.add(socket.on('error', () => undefined))
       socket.on('close', () => {
@@ -31,9 +40,9 @@ export async function replaceableCluster() {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
   const start = (name: ClusterName) =>
-    startCluster({ brokers: 1, properties: { 'cluster.id': clusterIds[name], 'advertised.listeners': `PLAINTEXT://${address}` } })
+    startBroker({ 'cluster.id': clusterIds[name], 'advertised.listeners': `PLAINTEXT://${address}` })
   const [staging, production] = await Promise.all([start('staging'), start('production')])
-  const clusters: Record<ClusterName, InProcessCluster> = { staging, production }
+  const clusters: Record<ClusterName, Cluster> = { staging, production }
   const leadTo = (name: ClusterName) => {
     current = name
     onFetch = undefined

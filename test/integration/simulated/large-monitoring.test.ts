@@ -14,6 +14,7 @@ import {
   simulateLargeWorkbench,
 } from '../../helpers/clusters/large-cluster/simulate-large-cluster.ts'
 import { readGroupList } from '../../helpers/app/watched-lists.ts'
+import { bulk } from '../../helpers/project/bulk.ts'
 
 const link = { roundTripMs: 50, megabitsPerSecond: 10 }
 
@@ -57,7 +58,7 @@ describe("a group's verdict", () => {
     return verdicts
   }
 
-  it('is the same alone and among 15,000', async () => {
+  it('is the same alone and among thousands', async () => {
     const alone = await judge({ topics: [] })
     expect(alone).toMatchObject({
       billing: { findings: expect.arrayContaining(['deleted-unread']), removed: 2_400, isRight: true },
@@ -69,7 +70,11 @@ describe("a group's verdict", () => {
     })
     // The first ones have a higher lag, so that the groups above are not among the worst.
     const busy: GroupSpec[] = range(30).map(index => ({ name: `a-busy-${index}`, topics: ['clicks'] }))
-    const idle: GroupSpec[] = range(15_000).map(index => ({ name: `a-${index}`, topics: ['idle'], behavior: 'caught-up' }))
+    const idle: GroupSpec[] = range(bulk(3_000, 15_000)).map(index => ({
+      name: `a-${index}`,
+      topics: ['idle'],
+      behavior: 'caught-up',
+    }))
     const among = await judge({
       topics: [
         { name: 'archive', partitions: 6_000 },

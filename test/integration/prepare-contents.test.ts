@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { orderSchema, prepareProject } from '../../helpers/app/project-contents.ts'
+import { orderSchema, prepareProject } from '../helpers/app/project-contents.ts'
 
 const withSchema = ['topics: [a]', 'schemas: [{subject: a-value, file: order.avsc}]']
 const seed = (fields: string) => `seeds: [{topic: a, ${fields}}]`
