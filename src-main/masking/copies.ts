@@ -134,10 +134,12 @@ export function mayBeEncoded(bytes: Buffer, from: number, to: number): boolean {
 
 /** Lists the ways in which a text may be quoted: as it is, in a URL, in a form, and in JSON. */
 export function listSpellings(text: string): string[] {
+  // Searches ignore case, but the escapes of `ë` and `Ë` have different digits.
+  const cases = /^\p{ASCII}*$/u.test(text) ? [text] : [text, text.toUpperCase(), text.toLowerCase()]
   // The round trip through UTF-8 replaces lone surrogates, which cannot be escaped.
-  const inUrl = escapeQuery(Buffer.from(text).toString())
+  const inUrl = cases.map(it => escapeQuery(Buffer.from(it).toString()))
   // A form with one unnamed field is encoded as `=TEXT`.
-  const inForm = String(new URLSearchParams({ '': text })).slice('='.length)
+  const inForm = cases.map(it => String(new URLSearchParams({ '': it })).slice('='.length))
   const inJson = JSON.stringify(text).slice(1, -1)
-  return [...new Set([text, inUrl, inForm, inJson])]
+  return [...new Set([text, ...inUrl, ...inForm, inJson])]
 }

@@ -92,12 +92,17 @@ function replaceCopies(text: string, copies: readonly MaskedValue[]): string | u
 /** Longer values are searched without a regular expression, whose size is limited. */
 const patternCharsMax = 1_000
 const regexSpecialCharacter = /[$()*+.?[\\\]^{|}/]/g
+/** The last character of `%20` or `\n` is not part of the next word. */
+const escapePattern = String.raw`%[\da-f]{2}|\\[nrt]|\\u[\da-f]{4}`
 
 function createSearchPattern(spelling: string): RegExp | string {
   if (spelling.length > patternCharsMax) return spelling
   const escaped = spelling.replace(regexSpecialCharacter, String.raw`\$&`)
   const neighbors = findForbiddenNeighbors(spelling)
-  return new RegExp(neighbors === undefined ? escaped : `(?<!${neighbors})${escaped}(?!${neighbors})`, 'giu')
+  return new RegExp(
+    neighbors === undefined ? escaped : `(?:(?<!${neighbors})|(?<=${escapePattern}))${escaped}(?!${neighbors})`,
+    'giu',
+  )
 }
 
 /** A shorter value only counts as a whole word, so that "Ada" is not found in "Canada". */

@@ -74,14 +74,15 @@ it('leaves no masked value readable in a kept field that quotes it', () => {
   expect(findLeaks(secret => `user-${secret.replaceAll(/[a-z]/g, it => it.toUpperCase())}-unknown`)).toEqual([])
 })
 
-// A known bug: in `for%20Ada`, the last digit of the escape counts as a part of the word.
-it.fails('also finds a short value or a number after an escaped character', () => {
+it('also finds a short value or a number after an escaped character', () => {
   expect(findLeaks(secret => `no account for ${secret}`, ['Ada', '40518200'])).toEqual([])
+  const error = JSON.stringify({ detail: 'no account for\nAda' })
+  expect(JSON.stringify(maskValues(['value.email'], [{ email: 'Ada', error: `got ${error}` }]))).not.toContain('Ada')
 })
 
-// A known bug: `%C3%8B` is not recognized as the upper case of `%C3%AB`.
-it.fails('also finds an escaped value whose accented letters are in another case', () => {
+it('also finds an escaped value whose accented letters are in another case', () => {
   expect(findLeaks(secret => `user-${secret.toUpperCase()}!`, ['Zoë Müller'])).toEqual([])
+  expect(findLeaks(secret => `user-${secret.toLowerCase()}!`, ['Émile Zola'])).toEqual([])
 })
 
 it('keeps only harmless words that the user has named, if a kept field may quote a key that cannot be decoded', () => {
