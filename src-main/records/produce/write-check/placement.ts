@@ -56,8 +56,9 @@ export function choosePlacement(target: PartitionedKeys, { keepPartitions, parti
     sourceHashing && target.keys.every(it => hashToPartition(sourceHashing, it.key, target.partitionCount) === it.partition)
   const hashing = guess === undefined || fitsTarget ? (sourceHashing ?? { partitioner: 'murmur2' }) : { partitioner: guess }
   const hasOtherHashes = source?.rewritesKeys === true && sourceKeys.hashing !== undefined
-  const keepsPartitions =
-    keepPartitions ?? (sourceKeys.hasSameCount && !hasOtherHashes && !areKeysElsewhere(sourceKeys.keys, target.keys))
+  // The source's partitioner also tells where it has the keys that its sample has missed.
+  const placesKeysDifferently = fitsTarget === false || areKeysElsewhere(sourceKeys.keys, target.keys)
+  const keepsPartitions = keepPartitions ?? (sourceKeys.hasSameCount && !hasOtherHashes && !placesKeysDifferently)
   const isCustomTarget = guess === undefined && matchesNoPartitioner(target)
   const isCustomSource = sourceKeys.isCustom && keepPartitions === undefined && !keepsPartitions && guess === undefined
   const customPartitionerOf = isCustomTarget ? 'target' : isCustomSource && target.partitionCount > 1 ? 'source' : undefined

@@ -76,9 +76,9 @@ const partitionCounts = [
 const targetSamples = [[], [1], [1, 2, 3], [1, 50], sourceIds, range(12, manyKeys), range(50, manyKeys)]
 
 const copies: Copy[] = []
+// Inferring the partition count of a file with a custom partitioner is slow.
 for (const sourcePartitioner of partitioners)
   for (const targetPartitioner of partitioners)
-    // Inferring the partition count of a file with a custom partitioner is slow.
     for (const [sourceCount, targetCount] of partitionCounts)
       for (const ids of targetSamples)
         for (const isFromFile of bulk(sourcePartitioner === 'crc32' ? [false, true] : [false], [false, true]))
@@ -117,8 +117,7 @@ it('adds each key that was found in the target to the partition that has it', ()
   expect(violations).toEqual([])
 })
 
-// A known bug: the partitions are kept, and then the keys that were found in the target are ignored.
-it.fails('also does so for a key that the source’s sample has missed', () => {
+it('also does so for a key that the source’s sample has missed', () => {
   const source = { partitioner: 'murmur2', partitionCount: 3, ids: range(0, 40) } as const
   const target = { partitioner: 'crc32', partitionCount: 3, ids: range(36, 4) } as const
   const partitions = runCopy({ source, target, isFromFile: false, sampleSize: manyKeys })
@@ -138,9 +137,8 @@ it('rejects a key rather than guess where the target’s custom partitioner woul
   expect(findViolations(isSelected, followsTargetOrRejects)).toEqual([])
 })
 
-// A known bug: the partitions are kept, although the target's keys prove that it has another partitioner than the source.
 // If both partitioners are custom, nothing can show that they differ.
-it.fails('also rejects it if the partition counts are equal, and the samples have no key in common', () => {
+it('also rejects it if the partition counts are equal, and the samples have no key in common', () => {
   const isSelected = (copy: Copy) => isCustomTarget(copy) && !hasCommonKeys(copy) && hasSameCount(copy) && !isCustom(copy.source)
   expect(findViolations(isSelected, followsTargetOrRejects)).toEqual([])
 })
