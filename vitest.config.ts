@@ -64,7 +64,7 @@ const projects = usedFolders.map(({ name, folder, tier, timeoutMs }) => ({
     // By itself, Vitest would wait for a second only.
     expect: { poll: { timeout: 50_000, interval: 10 } },
     pool: 'forks' as const,
-    execArgv: tier === 'quick' ? shortRunFlags : [],
+    execArgv: tier === 'quick' || ['simulation', 'corpus', 'components'].includes(name) ? shortRunFlags : [],
     // Importing the product anew for each file would cost more than the tests themselves.
     isolate: false,
     // So that each source is compiled once, and not again by every run.

@@ -4,12 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { ensureDependencies, fail, projectFolder, requireNode } from '../src-main/setup/steps.mjs'
+import { findChanges, findUnaffectedTests } from './setup/ci-selection.mjs'
 import { runGit } from './setup/git.mjs'
+import { ImportGraph } from './setup/import-graph.mjs'
 import { PassedSuites } from './setup/passed-suites.mjs'
 import { closingLines, countsLine, formatFileTimes } from './setup/outcomes.mjs'
 import { findRequirements } from './setup/find-requirements.mjs'
 import { endSuiteProcesses, runSuites } from './setup/run-suites.mjs'
-import { decideSuites, findChangesSinceRelease } from './setup/suite-inputs.mjs'
+import { listAllTests, nameBySuite } from './setup/select-tests.mjs'
 import { suitesByTier } from './setup/suite-list.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
@@ -27,14 +29,14 @@ if (tier === 'all') process.env.BULK_CASES = 'all'
 requireNode()
 const unknownFlag = words.find(word => word.startsWith('-') && !flags.includes(word))
 if (unknownFlag !== undefined) fail(`There is no option "${unknownFlag}". Give names of suites, or any of: ${flags.join(', ')}.`)
-const decisions = tier === 'ci' && chosen.length === 0 ? decideSuites(findChangesSinceRelease(projectFolder)) : []
-const leftOut = decisions.filter(it => it.isLeftOut)
-const wanted = chosenSuites(suitesByTier[tier]).filter(suite => !leftOut.some(it => it.name === withoutShard(suite.name)))
+const tests = listAllTests()
+const changes = tier === 'ci' && chosen.length === 0 ? findChanges(projectFolder) : undefined
+const leftOut = changes === undefined ? [] : findUnaffectedTests(tests, changes.paths, new ImportGraph(tests))
+const wanted = chosenSuites(suitesByTier[tier](tests.filter(test => !leftOut.includes(test))))
 if (words.includes('--list')) {
   say(JSON.stringify(listNames(wanted)))
   process.exit(0)
 }
-for (const { name, isLeftOut, reason } of decisions) if (!isLeftOut) say(`included: ${name}: ${reason}`)
 ensureDependencies(say)
 // Repeating single suites after a fix keeps the record of the others.
 const passed = new PassedSuites(join(projectFolder, 'node_modules', '.cache', `passed-suites-${tier}.json`), {
@@ -58,7 +60,9 @@ writeFileSync(join(projectFolder, 'test-results', `times-${tier}.tsv`), formatFi
 const { lines, total } = closingLines(results, isStrict)
 for (const line of remaining.length > 0 ? lines : ['Every suite has already passed.']) say(line)
 for (const { name } of passedEarlier) say(`not repeated: ${name}: it passed on ${passed.findRevision(name)}; this is ${revision}`)
-for (const { name, reason } of leftOut) say(`left out: ${name}: ${reason}. Run it with \`npm run test:extended -- ${name}\`.`)
+if (leftOut.length > 0)
+  say(`No change since ${changes.base} affects these slow tests. \`npm run test:extended\` and test:full run them.`)
+for (const line of nameBySuite(leftOut)) say(`left out: ${line}`)
 const minutes = ((performance.now() - startedAt) / 60_000).toFixed(1)
 say(
   `This took ${minutes} minutes.${tier === 'quick' ? ' `npm run check` has the static checks, and `npm run test:extended` the longer tests.' : ''}`,
@@ -76,7 +80,7 @@ function chosenSuites(suites) {
 
 function describeMissingSuite(name, names) {
   const commands = { check: 'npm run check', quick: 'npm test', extended: 'npm run test:extended', all: 'npm run test:full' }
-  const other = Object.keys(commands).find(it => listNames(suitesByTier[it]).includes(name))
+  const other = Object.keys(commands).find(it => listNames(suitesByTier[it](tests)).includes(name))
   if (other !== undefined) return `The suite "${name}" is in another tier. Run \`${commands[other]} -- ${name}\`.`
   return `There is no suite "${name}". The suites are: ${names.join(', ')}.`
 }

@@ -32,7 +32,6 @@ export default defineConfig({
   expect: { timeout: 45_000 },
   reporter: 'line',
   projects: [
-    { name: 'smoke', outputDir: '../../test-results/smoke', testMatch: 'smoke/**/*.spec.ts', use: chromium },
     { name: 'browser', outputDir: '../../test-results/browser', testMatch: 'browser/**/*.spec.ts', use: chromium },
     { name: 'wine', outputDir: '../../test-results/wine', testMatch: 'wine/**/*.spec.ts', use: chromium },
     { name: 'window', outputDir: '../../test-results/window', testMatch: 'window/**/*.spec.ts' },

@@ -29,7 +29,10 @@ export async function runSuites(suites, { cores, requirements, say, onResult }) 
   const ready = requirements.then(value => (found = value))
   const start = async suite => {
     const missing = suite.needs.map(need => found[need]).find(need => need.reason)
-    results.set(suite, { name: suite.name, ...(missing ?? (await runSuite(suite, found, { say, isTerminal: process.stdout.isTTY }))) })
+    results.set(suite, {
+      name: suite.name,
+      ...(missing ?? (await runSuite(suite, found, { say, isTerminal: process.stdout.isTTY }))),
+    })
     onResult(results.get(suite))
   }
   const buildJob = {}

@@ -5,7 +5,7 @@ import { join, posix } from 'node:path'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
 import { findCommandTests, programs } from './command-tests.mjs'
 import { ImportGraph } from './import-graph.mjs'
-import { isInput, suiteInputs } from './suite-inputs.mjs'
+import { isInput } from './slow-tests.mjs'
 import { findTestFolder, testFolders } from './test-folders.mjs'
 
 /** Every test runs with these, and with what Vitest's configuration imports. */
@@ -14,6 +14,8 @@ const vitestConfig = 'vitest.config.ts'
 const uiFolder = 'src-renderer/'
 /** Beyond the quick tier, the suites whose tests of a changed command are selected. They need no JVM or other runtime. */
 const commandSuites = ['virtual-time', 'integration', 'interop']
+/** These need neither the build nor real time, so they are selected like quick tests. */
+const replayedSuites = ['simulation', 'corpus']
 const readsSeed = /from 'fast-check'|\b(PROPERTY_SEED|CRASH_SEEDS|QUORUM_SEEDS)\b/
 const brokerFolder = 'broker-core/broker/'
 const productFile = /^(broker-core|src-main|src-renderer)\//
@@ -42,7 +44,7 @@ function listTests(folders) {
 }
 
 /** @param {string} test */
-const findSuite = test => findTestFolder(test)?.name ?? test.split('/')[2]?.replace('smoke', 'browser-smoke') ?? ''
+export const findSuite = test => findTestFolder(test)?.name ?? test.split('/')[2] ?? ''
 
 /**
  * Tests start the UI and the programs from the build, so no import leads to them.
@@ -89,7 +91,7 @@ export function selectTests(changed, tests, graph = createGraph(tests)) {
 const toCandidate = test => ({
   test,
   suite: findSuite(test),
-  isQuick: findTestFolder(test)?.tier === 'quick',
+  isQuick: findTestFolder(test)?.tier === 'quick' || replayedSuites.includes(findSuite(test)),
   mayStartApp: needsBuild(test),
 })
 
@@ -127,7 +129,7 @@ function createClassifier(path, tests, graph, uses) {
     if (!isLoaded && !isInApp) return undefined
     const isOfFeature = featureTests.has(test) || sharesBrokerSubject(path, test)
     if (isOfFeature) return suite === 'virtual-time' && (isProduct || isTestCode) ? 'selected' : 'deferred'
-    if (isProduct && suite in suiteInputs && isInput(suite, path)) return 'deferred'
+    if (isProduct && isInput(test, path)) return 'deferred'
     return isNamedAfterFolder(test, path) ? 'deferred' : 'distant'
   }
 }
@@ -167,7 +169,7 @@ function findPageSpecs(path, tests, graph) {
   // The shell imports every page.
   const users = [...graph.findDependents([path], file => file.startsWith(uiFolder) && !file.startsWith(`${uiFolder}app/`))]
   return tests
-    .filter(test => ['browser', 'browser-smoke'].includes(findSuite(test)))
+    .filter(test => findSuite(test) === 'browser')
     .filter(spec => users.some(file => isNamedAfterFolder(spec, file) || declaresCoverage(spec, file, graph)))
 }
 
@@ -245,12 +247,20 @@ export const listCoveredPaths = text => [...text.matchAll(/^\/\/ Covers: (.+)/gm
  * @returns {string[]}
  */
 export function describeOmittedTests({ deferred, distant }) {
-  /** @param {string} test */
-  const toName = test => posix.basename(test).replace(/\.(test|spec)\.tsx?$/, '')
-  const lines = groupBySuite(deferred).map(({ suite, files }) => `  ${suite}: ${files.map(toName).join(', ')}`)
+  const lines = nameBySuite(deferred).map(line => `  ${line}`)
   const counts = groupBySuite(distant).map(({ suite, files }) => `${suite} ${files.length}`)
   if (counts.length > 0) lines.push(`  Others that load the change or may start the app: ${counts.join(', ')}`)
   return lines.length === 0 ? [] : ['Related tests that were not run (`-- --omitted` prints every path):', ...lines]
+}
+
+/**
+ * Returns lines such as `integration: copy, reset`.
+ * @param {readonly string[]} tests
+ */
+export function nameBySuite(tests) {
+  /** @param {string} test */
+  const toName = test => posix.basename(test).replace(/\.(test|spec)\.tsx?$/, '')
+  return groupBySuite(tests).map(({ suite, files }) => `${suite}: ${files.map(toName).join(', ')}`)
 }
 
 /** @param {readonly string[]} tests */
@@ -279,9 +289,11 @@ function findReaders(path, tests, graph) {
   return [...graph.searchTestCode(text => text.includes(name)), ...tests.filter(test => findSuite(test) === suite)]
 }
 
-/** The quick tests whose inputs follow from the run's seed. */
+/** The tests whose inputs follow from the run's seed. */
 export function listSeededTests() {
-  const tests = listQuickTests()
+  const tests = listTests(
+    testFolders.filter(({ name, tier }) => tier === 'quick' || ['simulation', 'integration'].includes(name)),
+  )
   const graph = new ImportGraph(tests)
   const users = graph.findDependents(graph.searchTestCode(text => readsSeed.test(text)))
   return tests.filter(test => users.has(test))

@@ -1,6 +1,6 @@
 // The suites of each tier: the folders of `test-folders.mjs`, the Playwright projects, and the scripts that pass or fail as a whole.
 import { writeSync } from 'node:fs'
-import { listSeededTests } from './select-tests.mjs'
+import { findSuite, listSeededTests } from './select-tests.mjs'
 import { runCheck, runPlaywright, runVitest, startDisplay, withTestList } from './suites.mjs'
 import { testFolders } from './test-folders.mjs'
 
@@ -15,28 +15,26 @@ const variables = {
 const environmentFor = (needs, found) =>
   Object.fromEntries(needs.filter(need => need in variables).map(need => [variables[need], found[need].path]))
 
-function splitIntoShards(name, shards, needs, run) {
-  if (shards === 1) return [{ name, needs, run: (output, found) => run(output, environmentFor(needs, found), []) }]
-  return Array.from({ length: shards }, (_, index) => {
-    const shard = `${index + 1}/${shards}`
-    return {
-      name: `${name} ${shard}`,
-      needs,
-      run: (output, found) => run(output, environmentFor(needs, found), ['--shard', shard]),
-    }
+/** Deals a suite's files among `tests` out to its shards. A shard without files is dropped. */
+function splitIntoShards({ name, needs = [], shards = 1, cores, needsBuild }, tests, run) {
+  const files = tests.filter(test => findSuite(test) === name).sort()
+  const count = Math.min(shards, files.length)
+  return Array.from({ length: count }, (_, shard) => {
+    const shardName = count === 1 ? name : `${name} ${shard + 1}/${count}`
+    const shardFiles = files.filter((_, index) => index % count === shard)
+    const runShard = (output, found) => run({ shardName, files: shardFiles, output, env: environmentFor(needs, found), found })
+    return { name: shardName, needs, cores, needsBuild, run: runShard }
   })
 }
 
-const vitestSuites = tier =>
+const vitestSuites = (tier, tests) =>
   testFolders
     .filter(folder => folder.tier === tier)
-    .flatMap(({ name, needs = [], shards = 1, cores, needsBuild }) => {
-      const run = (output, env, options) => runVitest([name], output, env, options)
-      return splitIntoShards(name, shards, needs, run).map(suite => ({ ...suite, cores, needsBuild }))
-    })
-
-const browserSuites = (name, project, shards, needs = []) =>
-  splitIntoShards(name, shards, [...needs, 'chromium'], (output, env, options) => runPlaywright(project, output, env, options))
+    .flatMap(folder =>
+      splitIntoShards(folder, tests, ({ files, output, env }) =>
+        withTestList(files, listEnv => runVitest([folder.name], output, { ...env, ...listEnv })),
+      ),
+    )
 
 const script = (name, commandLine, needs = []) => ({ name, needs, run: output => runCheck(commandLine.split(' '), output) })
 
@@ -47,13 +45,11 @@ const check = [
   script('format', 'node_modules/@biomejs/biome/bin/biome format .'),
 ].map(suite => ({ ...suite, needsBuild: false }))
 
-const quick = [...browserSuites('browser-smoke', 'smoke', 1), ...vitestSuites('quick')]
-
-const extended = [
-  ...browserSuites('browser', 'browser', 2),
-  ...vitestSuites('extended'),
-  ...browserSuites('wine', 'wine', 1, ['windows-node', 'kcat']),
-  { name: 'window', needs: ['electron', 'display'], run: runWindowTests },
+const extendedSuites = tests => [
+  ...splitIntoShards({ name: 'browser', needs: ['chromium'], shards: 2 }, tests, runPlaywright),
+  ...vitestSuites('extended', tests),
+  ...splitIntoShards({ name: 'wine', needs: ['windows-node', 'kcat', 'chromium'] }, tests, runPlaywright),
+  ...splitIntoShards({ name: 'window', needs: ['electron', 'display'] }, tests, runWindowTests),
 ]
 
 /** The suites whose inputs and faults follow from a seed. */
@@ -64,15 +60,15 @@ const seededSuites = seed => [
   script('lost-files-seeds', `test/simulation/run.mjs --lose-files --faults-seconds 8 --seeds 24 --from ${seed}`),
   script('share-group-seeds', `test/simulation/run.mjs --queue --seeds 3 --from ${seed}`),
   script('streams-group-seeds', `test/simulation/run.mjs --streams --seeds 3 --from ${seed}`),
-  { name: 'new-inputs', needs: [], run: output => runWithNewInputs(output, seed) },
+  { name: 'new-inputs', needs: ['kcat'], run: (output, found) => runWithNewInputs(output, found, seed) },
   script('fuzzer', `test/fuzz/run.mjs --seconds 30 --seed ${seed}`),
 ]
 
 /** A commit must pass or fail repeatably. This seed is beyond those of the quick tier, so that it adds cases. */
 const gateSeed = 1_000
 
-const full = [
-  ...vitestSuites('full'),
+const fullSuites = tests => [
+  ...vitestSuites('full', tests),
   script('java-programs', 'test/interop/java/run.mjs --programs-only', ['kafka']),
   script('planted-in-brokers', 'test/simulation/run-mutants.mjs'),
   script('corpus-live', 'test/corpus/run.mjs --live', ['kafka', 'go-applications', 'python-clients']),
@@ -82,28 +78,32 @@ const full = [
 /** Apache Kafka does not start in time beside other suites, and some findings of `corpus-live` depend on timing to within 100 ms. */
 const isolateKafka = suite => (suite.needs.includes('kafka') ? { ...suite, cores: Number.POSITIVE_INFINITY } : suite)
 
+/** Each takes the test files that may run. */
 export const suitesByTier = {
-  check,
-  quick,
-  extended,
-  ci: extended,
+  check: () => check,
+  quick: tests => vitestSuites('quick', tests),
+  extended: extendedSuites,
+  ci: extendedSuites,
   // The browser tests come first, so that a broken page is reported within minutes. The short suites fill the gaps at the end.
-  all: [...extended, ...full, ...quick, ...check].map(isolateKafka),
-  search: seededSuites(Number(process.env.SEARCH_SEED ?? Date.now() % 1_000_000)),
+  all: tests => [...extendedSuites(tests), ...fullSuites(tests), ...vitestSuites('quick', tests), ...check].map(isolateKafka),
+  search: () => seededSuites(Number(process.env.SEARCH_SEED ?? Date.now() % 1_000_000)),
 }
 
-/** All cases of the quick tier's properties, and its crashes and quorums with more seeds. */
-function runWithNewInputs(output, seed) {
+/** All cases of the properties, and the simulation's crashes and quorums with more seeds. */
+function runWithNewInputs(output, found, seed) {
   const env = { PROPERTY_CASES: 'all', PROPERTY_SEED: `${seed}`, CRASH_SEEDS: '3', QUORUM_SEEDS: '200', QUORUM_FROM: `${seed}` }
   writeSync(output, `${JSON.stringify(env)}\n`)
-  return withTestList(listSeededTests(), listEnv => runVitest([], output, { ...env, ...listEnv }))
+  return withTestList(listSeededTests(), listEnv =>
+    runVitest([], output, { ...env, ...environmentFor(['kcat'], found), ...listEnv }),
+  )
 }
 
-async function runWindowTests(output, { electron, display }) {
+async function runWindowTests(shard) {
+  const { electron, display } = shard.found
   const virtual = display.path ? await startDisplay(display.path) : undefined
   const env = { BROKERBENCH_ELECTRON: electron.path, ...(virtual && { DISPLAY: virtual.display }) }
   try {
-    return await runPlaywright('window', output, env)
+    return await runPlaywright({ ...shard, env })
   } finally {
     virtual?.stop()
   }

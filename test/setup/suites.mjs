@@ -14,24 +14,24 @@ export async function runCheck([file, ...args], output) {
   return outcomeOfCheck(file, status, (performance.now() - startedAt) / 1000)
 }
 
-export function runVitest(projects, output, env, options = []) {
+export function runVitest(projects, output, env) {
   return withTemporaryFile(async report => {
     const tool = join(projectFolder, 'node_modules', 'vitest', 'vitest.mjs')
     const reporters = ['--reporter=minimal', '--reporter=./test/setup/vitest-report.mjs']
     const args = ['run', '--maxWorkers=1', '--silent=passed-only', ...reporters, ...projects.map(name => `--project=${name}`)]
-    const status = await node([tool, ...args, ...options], output, { ...env, BROKERBENCH_REPORT: report })
+    const status = await node([tool, ...args], output, { ...env, BROKERBENCH_REPORT: report })
     return checkedOutcome(readReport(report), status)
   })
 }
 
-export function runPlaywright(project, output, env, options = []) {
+export function runPlaywright({ shardName, files, output, env }) {
   return withTemporaryFile(async report => {
     const tool = join(projectFolder, 'node_modules', '@playwright', 'test', 'cli.js')
     const config = join(projectFolder, 'test', 'e2e', 'playwright.config.ts')
     // Playwright empties its output folder when it starts, so each shard has its own.
-    const results = join('test-results', [project, ...options].join('').replaceAll(/\W+/g, '-'))
-    const args = ['test', '--config', config, '--project', project, '--workers=1', '--reporter=json', '--output', results]
-    const status = await node([tool, ...args, ...options], output, { ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report })
+    const results = join('test-results', shardName.replaceAll(/\W+/g, '-'))
+    const args = ['test', '--config', config, '--workers=1', '--reporter=json', '--output', results]
+    const status = await node([tool, ...args, ...files], output, { ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report })
     const result = readReport(report)
     const outcome = checkedOutcome(result && outcomeOfPlaywright(result), status)
     // Each of Playwright's own text reporters also prints the tests that pass.

@@ -22,13 +22,12 @@ const unitShards = Math.min(availableParallelism(), 8)
 export const testFolders = [
   { name: 'unit', folder: 'unit', tier: 'quick', timeoutMs: minuteMs, needsBuild: false, shards: unitShards },
   { name: 'guards', folder: 'guards', tier: 'quick', timeoutMs: minuteMs },
-  { name: 'simulation', folder: 'simulation', tier: 'quick', timeoutMs: 5 * minuteMs, needsBuild: false },
-  { name: 'corpus', folder: 'corpus', tier: 'quick', timeoutMs: 2 * minuteMs, needsBuild: false },
   { name: 'smoke', folder: 'smoke', tier: 'quick', timeoutMs: minuteMs },
   { name: 'protocol', folder: 'protocol', tier: 'quick', timeoutMs: minuteMs, needsBuild: false },
   { name: 'tidy', folder: 'tidy', tier: 'quick', timeoutMs: minuteMs, needsBuild: false },
   { name: 'compliance', folder: 'compliance', tier: 'quick', timeoutMs: minuteMs, needsBuild: false },
 
+  { name: 'package', folder: 'package', tier: 'extended', timeoutMs: 5 * minuteMs },
   {
     name: 'integration',
     folder: 'integration',
@@ -50,7 +49,8 @@ export const testFolders = [
   // Unlike the other integration tests, these never wait, so they need a whole core.
   { name: 'virtual-time', folder: 'integration/simulated', tier: 'extended', timeoutMs: 5 * minuteMs },
   { name: 'components', folder: 'components', tier: 'extended', timeoutMs: minuteMs, needsBuild: false },
-  { name: 'package', folder: 'package', tier: 'extended', timeoutMs: 5 * minuteMs },
+  { name: 'simulation', folder: 'simulation', tier: 'extended', timeoutMs: 5 * minuteMs, needsBuild: false },
+  { name: 'corpus', folder: 'corpus', tier: 'extended', timeoutMs: 2 * minuteMs, needsBuild: false },
   { name: 'python', folder: 'python', tier: 'extended', timeoutMs: 10 * minuteMs, needs: ['python-tools'] },
   { name: 'examples', folder: 'examples', tier: 'extended', timeoutMs: 5 * minuteMs, needs: ['kcat'] },
   { name: 'tunnels', folder: 'interop/tunnels', tier: 'extended', timeoutMs: 2 * minuteMs, needs: ['sshd', 'microsocks'] },

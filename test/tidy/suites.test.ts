@@ -4,7 +4,7 @@ import { sourceFiles } from '../helpers/project/source-files.ts'
 
 const vitestFolders = testFolders.map(({ folder }) => `test/${folder}/`)
 const isVitestFile = (path: string) => /\.test\.tsx?$/.test(path) && vitestFolders.some(folder => path.startsWith(folder))
-const isPlaywrightFile = (path: string) => /^test\/e2e\/(smoke|browser|window|wine)\/.*\.spec\.ts$/.test(path)
+const isPlaywrightFile = (path: string) => /^test\/e2e\/(browser|window|wine)\/.*\.spec\.ts$/.test(path)
 /** The package tests run these as a user's suites. */
 const isExample = (path: string) => path.startsWith('test/package/examples/')
 
