@@ -7,8 +7,8 @@
 //
 // Most records have no copies, so a cheap test comes first: a masked value can only occur in the kept text if all its trigrams
 // (sequences of three bytes) do. Only the values that pass this test are searched for.
-import { escape as escapeQuery } from 'node:querystring'
 import { percentSign, plusSign } from './ascii.ts'
+import { hasEscapes, listUnescapedForms, unescapeText } from './escapes.ts'
 import type { MaskingOutcome } from './reports/outcomes.ts'
 import type { LeafType } from './pseudonyms/domain.ts'
 import type { FieldNode } from './survey/field-node.ts'
@@ -30,13 +30,14 @@ export function findCopies(
   const candidates = findCandidates(outcomes)
   if (candidates.length === 0) return []
   const keptText = outcomes.filter(isKeptData).map(readKeptText).join('\n').toLowerCase()
-  const mayHaveEscapes = hasEscapes(keptText)
+  const unescapedText = hasEscapes(keptText) ? unescapeText(keptText).toLowerCase() : undefined
   const copies: MaskedValue[] = []
   for (const candidate of candidates) {
     const original = readOriginal(candidate)
     if (original.length > keptText.length || !isSearchable(original)) continue
-    const spellings = mayHaveEscapes ? listSpellings(original) : [original]
-    if (!spellings.some(spelling => keptText.includes(spelling.toLowerCase()))) continue
+    const lowerCase = original.toLowerCase()
+    const isEscaped = unescapedText !== undefined && listUnescapedForms(lowerCase).some(form => unescapedText.includes(form))
+    if (!isEscaped && !keptText.includes(lowerCase)) continue
     const { node } = candidate
     const pseudonym = candidate.isDecoded ? (candidate.after as string) : getPseudonym(node, original, candidate.type)
     copies.push({ node, original, pseudonym })
@@ -102,9 +103,6 @@ function readKeptText(outcome: MaskingOutcome): string {
   return `${text}\n${Buffer.from(text, 'base64').toString()}`
 }
 
-/** Whether a text may have URL, form or JSON escapes, such as `%20`, `+` or `\n`. A copy in it may then be spelled differently. */
-const hasEscapes = (text: string): boolean => /[%+\\]/.test(text)
-
 const searchableCharsMin = 4
 /** Three letters, or two characters beyond ASCII, as in a Chinese name. */
 const shortWordPattern = /^\p{L}{3}$|[^\p{ASCII}]{2}/u
@@ -130,16 +128,4 @@ export function mayBeEncoded(bytes: Buffer, from: number, to: number): boolean {
     if (isBase64Byte[byte] === 0) mayBeBase64 = false
   }
   return mayBeBase64
-}
-
-/** Lists the ways in which a text may be quoted: as it is, in a URL, in a form, and in JSON. */
-export function listSpellings(text: string): string[] {
-  // Searches ignore case, but the escapes of `ë` and `Ë` have different digits.
-  const cases = /^\p{ASCII}*$/u.test(text) ? [text] : [text, text.toUpperCase(), text.toLowerCase()]
-  // The round trip through UTF-8 replaces lone surrogates, which cannot be escaped.
-  const inUrl = cases.map(it => escapeQuery(Buffer.from(it).toString()))
-  // A form with one unnamed field is encoded as `=TEXT`.
-  const inForm = cases.map(it => String(new URLSearchParams({ '': it })).slice('='.length))
-  const inJson = JSON.stringify(text).slice(1, -1)
-  return [...new Set([text, ...inUrl, ...inForm, inJson])]
 }

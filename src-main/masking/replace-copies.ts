@@ -2,7 +2,8 @@
 // value, which is called a "copy". This file replaces such copies, also inside URLs, JSON strings and Base64.
 // Example: `name` is masked from "Ada" to "Kim". The kept field `error`, "no account for Ada", then becomes "no account for Kim".
 import { escape as escapeQuery } from 'node:querystring'
-import { looksLikeBase64, listSpellings, type MaskedValue } from './copies.ts'
+import { looksLikeBase64, type MaskedValue } from './copies.ts'
+import { hasEscapes, listUnescapedForms, replaceUnescaped } from './escapes.ts'
 import { decodeReadableText } from './formats/mask-json.ts'
 import type { LeafType } from './pseudonyms/domain.ts'
 import type { FieldNode } from './survey/field-node.ts'
@@ -78,13 +79,13 @@ export function checkBinaryHasNoCopy(decoded: string, copies: readonly MaskedVal
 function replaceCopies(text: string, copies: readonly MaskedValue[]): string | undefined {
   const longestFirst = copies.toSorted((a, b) => b.original.length - a.original.length)
   let result = text
-  // The *spellings* of a value are the value itself, and its escaped forms in a URL, a form and a JSON string.
-  for (const { original, pseudonym } of longestFirst)
-    for (const spelling of listSpellings(original)) {
-      // URL escaping is valid in all three places, so it serves for every escaped spelling.
-      const replacement = spelling === original ? pseudonym : escapeQuery(pseudonym)
-      result = result.replaceAll(createSearchPattern(spelling), () => replacement)
-    }
+  for (const { original, pseudonym } of longestFirst) {
+    result = result.replaceAll(createSearchPattern(original), () => pseudonym)
+    if (!hasEscapes(result)) continue
+    // URL escaping is valid in a URL, a form and a JSON string alike.
+    for (const form of listUnescapedForms(original))
+      result = replaceUnescaped(result, createSearchPattern(form), escapeQuery(pseudonym))
+  }
   if (result !== text) return result
   return looksLikeBase64(text) ? replaceCopiesInBase64(text, copies) : undefined
 }
@@ -92,17 +93,12 @@ function replaceCopies(text: string, copies: readonly MaskedValue[]): string | u
 /** Longer values are searched without a regular expression, whose size is limited. */
 const patternCharsMax = 1_000
 const regexSpecialCharacter = /[$()*+.?[\\\]^{|}/]/g
-/** The last character of `%20` or `\n` is not part of the next word. */
-const escapePattern = String.raw`%[\da-f]{2}|\\[nrt]|\\u[\da-f]{4}`
 
 function createSearchPattern(spelling: string): RegExp | string {
   if (spelling.length > patternCharsMax) return spelling
   const escaped = spelling.replace(regexSpecialCharacter, String.raw`\$&`)
   const neighbors = findForbiddenNeighbors(spelling)
-  return new RegExp(
-    neighbors === undefined ? escaped : `(?:(?<!${neighbors})|(?<=${escapePattern}))${escaped}(?!${neighbors})`,
-    'giu',
-  )
+  return new RegExp(neighbors === undefined ? escaped : `(?<!${neighbors})${escaped}(?!${neighbors})`, 'giu')
 }
 
 /** A shorter value only counts as a whole word, so that "Ada" is not found in "Canada". */

@@ -48,12 +48,41 @@ const encodings = {
     encode: (text: string) => String(new URLSearchParams({ q: text })),
     decode: (text: string) => new URLSearchParams(text).get('q') ?? '',
   },
+  'URL in a URL': {
+    encode: (text: string) => encodeURIComponent(encodeURIComponent(text)),
+    decode: (text: string) => decodeURIComponent(decodeURIComponent(text)),
+  },
+  'every byte escaped': {
+    encode: (text: string) => Buffer.from(text).toString('hex').replaceAll(/../g, '%$&'),
+    decode: decodeURIComponent,
+  },
+  'JSON with only letters and digits': {
+    encode: (text: string) => text.replaceAll(/\W/g, it => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    decode: (text: string) => JSON.parse(`"${text}"`) as string,
+  },
+  JSON: {
+    encode: (text: string) => JSON.stringify(text).slice(1, -1),
+    decode: (text: string) => JSON.parse(`"${text}"`) as string,
+  },
   Base64: {
     encode: (text: string) => Buffer.from(text).toString('base64'),
     decode: (text: string) => Buffer.from(text, 'base64').toString(),
   },
 }
-const secrets = ['Ada', 'King', 'Ann King', "Ann O'King", 'Ada.L@mail.example', '40518200', '山田', 'Zoë "Z" Müller']
+const secrets = [
+  'Ada',
+  'King',
+  'Ann King',
+  "Ann O'King",
+  'Ada.L@mail.example',
+  '40518200',
+  '山田',
+  'Zoë "Z" Müller',
+  'ada+x@mail.example',
+  'CORP\\nina',
+  '50%20off',
+  'Ada 🙂 King',
+]
 
 /** Masks records whose kept field quotes a masked one, and lists the cases in which decoding the kept field reveals the value. */
 function findLeaks(quote: (secret: string) => string, quotedSecrets = secrets): string[] {
@@ -76,13 +105,17 @@ it('leaves no masked value readable in a kept field that quotes it', () => {
 
 it('also finds a short value or a number after an escaped character', () => {
   expect(findLeaks(secret => `no account for ${secret}`, ['Ada', '40518200'])).toEqual([])
-  const error = JSON.stringify({ detail: 'no account for\nAda' })
-  expect(JSON.stringify(maskValues(['value.email'], [{ email: 'Ada', error: `got ${error}` }]))).not.toContain('Ada')
+  expect(findLeaks(secret => `no account for\n${secret}`, ['Ada'])).toEqual([])
 })
 
 it('also finds an escaped value whose accented letters are in another case', () => {
   expect(findLeaks(secret => `user-${secret.toUpperCase()}!`, ['Zoë Müller'])).toEqual([])
-  expect(findLeaks(secret => `user-${secret.toLowerCase()}!`, ['Émile Zola'])).toEqual([])
+  expect(findLeaks(() => 'user-Zoë Öz!', ['zoë öz'])).toEqual([])
+})
+
+it.each(Object.entries(encodings))('changes nothing else in kept text, as %s', (_, { encode, decode }) => {
+  const [masked] = maskValues(['value.email'], [{ email: 'Ana', error: encode('🙂 mañana, Ana: é') }]) as Record<string, string>[]
+  expect(decode(masked?.['error'] ?? '')).toBe(`🙂 mañana, ${masked?.['email']}: é`)
 })
 
 it('keeps only harmless words that the user has named, if a kept field may quote a key that cannot be decoded', () => {
