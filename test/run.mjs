@@ -29,6 +29,7 @@ if (tier === 'all') process.env.BULK_CASES = 'all'
 requireNode()
 const unknownFlag = words.find(word => word.startsWith('-') && !flags.includes(word))
 if (unknownFlag !== undefined) fail(`There is no option "${unknownFlag}". Give names of suites, or any of: ${flags.join(', ')}.`)
+if (tier === 'ci' && isResumed) fail('CI cannot be resumed, because its choice of tests changes with each edit.')
 const tests = listAllTests()
 const changes = tier === 'ci' && chosen.length === 0 ? findChanges(projectFolder) : undefined
 const leftOut = changes === undefined ? [] : findUnaffectedTests(tests, changes.paths, new ImportGraph(tests))
@@ -36,6 +37,12 @@ const wanted = chosenSuites(suitesByTier[tier](tests.filter(test => !leftOut.inc
 if (words.includes('--list')) {
   say(JSON.stringify(listNames(wanted)))
   process.exit(0)
+}
+if (changes !== undefined) {
+  const age = runGit('rev-list', '--count', `${changes.base}..HEAD`)
+  say(
+    `Choosing slow tests for the ${age} commits since ${changes.base}. If a later one has passed CI, name it in .ci/last-passed.`,
+  )
 }
 ensureDependencies(say)
 // Repeating single suites after a fix keeps the record of the others.
@@ -60,8 +67,7 @@ writeFileSync(join(projectFolder, 'test-results', `times-${tier}.tsv`), formatFi
 const { lines, total } = closingLines(results, isStrict)
 for (const line of remaining.length > 0 ? lines : ['Every suite has already passed.']) say(line)
 for (const { name } of passedEarlier) say(`not repeated: ${name}: it passed on ${passed.findRevision(name)}; this is ${revision}`)
-if (leftOut.length > 0)
-  say(`No change since ${changes.base} affects these slow tests. \`npm run test:extended\` and test:full run them.`)
+if (leftOut.length > 0) say(`No change since ${changes.base} affects these slow tests, which test:extended and test:full run.`)
 for (const line of nameBySuite(leftOut)) say(`left out: ${line}`)
 const minutes = ((performance.now() - startedAt) / 60_000).toFixed(1)
 say(

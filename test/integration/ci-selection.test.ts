@@ -5,6 +5,7 @@ import { createProject } from '../helpers/fakes/fake-project.ts'
 import { findChanges, findUnaffectedTests } from '../setup/ci-selection.mjs'
 import { ImportGraph } from '../setup/import-graph.mjs'
 import { findSuite, listAllTests } from '../setup/select-tests.mjs'
+import { testFolders } from '../setup/test-folders.mjs'
 
 const [kerberos, planted, python] = [
   'test/interop/kerberos/a.test.ts',
@@ -16,7 +17,8 @@ const ordinaryTest = 'test/integration/ordinary.test.ts'
 const sources: Readonly<Record<string, string>> = {
   [kerberos]: "import '../../helpers/outer.ts'",
   'test/helpers/outer.ts': "import './inner.ts'\nimport '../../src-main/indirect.ts'",
-  [python]: "import '../../src-main/direct.ts'",
+  [planted]: "// Covers: src-main/covered/\nread('guide.md')",
+  [python]: "import '../../src-main/direct.ts'\nspawn('member.mjs')",
 }
 const quorumFile = 'broker-core/broker/consensus/node.ts'
 const formatLock = (version: string, dependencyVersion: string) =>
@@ -51,6 +53,9 @@ it.each([
   ['a helper of a helper', 'test/helpers/inner.ts', '', [kerberos]],
   ['a source that a test imports', 'src-main/direct.ts', '', [python]],
   ['a source that only a helper imports', 'src-main/indirect.ts', '', []],
+  ['a source that a test covers', 'src-main/covered/a.ts', '', [planted]],
+  ['a page that a test reads', 'docs/guide.md', '', [planted]],
+  ['a script that a test starts', 'test/helpers/member.mjs', '', [python]],
   ['the version', 'package.json', '{"version":"2.0.0"}', []],
   ['the version in the lock file', 'package-lock.json', formatLock('2.0.0', '1.0.0'), []],
   ['the packed files', 'package.json', '{"version":"1.0.0","files":[]}', [python]],
@@ -94,6 +99,11 @@ it('lists exactly the affected suites for CI', () => {
   const affected = new Set(tests.filter(test => !leftOut.includes(test)).map(findSuite))
   const extended = JSON.parse(runScript('test/run.mjs', '--extended', '--list')) as string[]
   expect(listed).toEqual(extended.filter(name => affected.has(name)))
+})
+
+it.each(['--extended', '--full'])('leaves no suite out of %s', flag => {
+  const extended = testFolders.filter(({ tier }) => tier === 'extended').map(({ name }) => name)
+  expect(JSON.parse(runScript('test/run.mjs', flag, '--list'))).toEqual(expect.arrayContaining([...extended, 'wine', 'window']))
 })
 
 it('ends test:changed with the related tests that it has left out', () => {

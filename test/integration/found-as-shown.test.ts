@@ -130,7 +130,7 @@ async function expectMatch(filter: Filter, choice: Choice | undefined, decoding:
       choice.regex === undefined &&
       decoding === automatic && { mcp: () => readViaMcp(choice, 'newest'), 'mcp from': () => readViaMcp(choice, 'first') }),
   }
-  // In the quick tier, only the automatic decoder gets every kind of search.
+  // Outside test:full, only the automatic decoder gets every kind of search.
   const all = Object.entries(searches)
   for (const [name, search] of decoding === automatic ? all : sampleCases(all, 1))
     expect(await search(), `${name} ${JSON.stringify(filter)}`).toContain(wantedOffset)

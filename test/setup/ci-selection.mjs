@@ -4,24 +4,28 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { runGit } from './git.mjs'
+import { declaresCoverage, findReaders } from './select-tests.mjs'
 import { commonInputs, findSubjects, isInput } from './slow-tests.mjs'
 
 /** @typedef {{ base: string, paths: readonly string[] }} Changes The files that differ from the commit `base`. */
 
 /**
- * Returns the slow tests that no change affects. Besides the inputs of its subjects, a test is affected by the test code that it
- * loads, and by the sources that it imports itself.
+ * Returns the slow tests that no change affects. Besides the inputs of its subjects, a test is affected by the test code and the
+ * files that it uses, and by the sources that it imports itself or declares that it covers.
  * @param {readonly string[]} tests
  * @param {readonly string[]} changed
  * @param {import('./import-graph.mjs').ImportGraph} graph
  */
 export function findUnaffectedTests(tests, changed, graph) {
   if (changed.some(path => commonInputs.includes(path))) return []
+  const readers = changed.flatMap(path => findReaders(path, tests, graph))
   const users = new Set([
-    ...graph.findDependents(changed.filter(path => path.startsWith('test/'))),
+    ...graph.findDependents([...changed.filter(path => path.startsWith('test/')), ...readers]),
     ...changed.flatMap(path => graph.findImporters(path)),
   ])
-  return tests.filter(test => findSubjects(test).length > 0 && !users.has(test) && !changed.some(path => isInput(test, path)))
+  /** @param {string} test */
+  const isAffected = test => users.has(test) || changed.some(path => isInput(test, path) || declaresCoverage(test, path, graph))
+  return tests.filter(test => findSubjects(test).length > 0 && !isAffected(test))
 }
 
 /**

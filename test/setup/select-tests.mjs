@@ -5,7 +5,7 @@ import { join, posix } from 'node:path'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
 import { findCommandTests, programs } from './command-tests.mjs'
 import { ImportGraph } from './import-graph.mjs'
-import { isInput } from './slow-tests.mjs'
+import { findSubjects, isInput } from './slow-tests.mjs'
 import { findTestFolder, testFolders } from './test-folders.mjs'
 
 /** Every test runs with these, and with what Vitest's configuration imports. */
@@ -16,7 +16,7 @@ const uiFolder = 'src-renderer/'
 const commandSuites = ['virtual-time', 'integration', 'interop']
 /** These need neither the build nor real time, so they are selected like quick tests. */
 const replayedSuites = ['simulation', 'corpus']
-const readsSeed = /from 'fast-check'|\b(PROPERTY_SEED|CRASH_SEEDS|QUORUM_SEEDS)\b/
+const readsSeed = /from 'fast-check'$|process\.env\W+(PROPERTY_SEED|CRASH_SEEDS|QUORUM_SEEDS)\b/m
 const brokerFolder = 'broker-core/broker/'
 const productFile = /^(broker-core|src-main|src-renderer)\//
 /** The files between a contract call and the feature that serves it. */
@@ -125,6 +125,8 @@ function createClassifier(path, tests, graph, uses) {
       const isCheap = isQuick && !mayStartApp
       return isCheap || affectsAll || isTestCode || graph.findImporters(path).includes(test) ? 'selected' : 'deferred'
     }
+    if (suite === 'integration' && isProduct && findSubjects(test).length === 0 && graph.findImporters(path).includes(test))
+      return 'selected'
     const isInApp = isProduct && (isUi ? test.startsWith('test/e2e/') : mayStartApp)
     if (!isLoaded && !isInApp) return undefined
     const isOfFeature = featureTests.has(test) || sharesBrokerSubject(path, test)
@@ -150,7 +152,8 @@ function hasOwnComponentTest(path, graph) {
  * @param {string} path
  * @param {ImportGraph} graph
  */
-const declaresCoverage = (test, path, graph) => listCoveredPaths(graph.getText(test)).some(prefix => path.startsWith(prefix))
+export const declaresCoverage = (test, path, graph) =>
+  listCoveredPaths(graph.getText(test)).some(prefix => path.startsWith(prefix))
 
 /**
  * @param {string} spec
@@ -274,16 +277,17 @@ const groupBySuite = tests =>
 export const needsBuild = test => findSuite(test) !== 'virtual-time' && (findTestFolder(test)?.needsBuild ?? true)
 
 /**
- * The manual and the fixtures are read, not imported. A reader names the file or a folder above it, so this errs towards too many.
+ * The manual, the fixtures and the scripts that tests start are not imported. A reader names the file or a folder above it, so this errs towards too many.
  * @param {string} path
  * @param {readonly string[]} tests
  * @param {ImportGraph} graph
  */
-function findReaders(path, tests, graph) {
+export function findReaders(path, tests, graph) {
   const fixture = /^test\/fixtures\/([^/.]+)/.exec(path)?.[1]
   if (fixture !== undefined) return graph.searchTestCode(text => /fixture/i.test(text) && text.includes(fixture))
-  if (/\.(tsx?|mjs)$/.test(path)) return []
-  const suite = /^docs\/|\.md$/.test(path) ? 'tidy' : findTestFolder(path)?.name
+  const isCode = /\.(tsx?|mjs)$/.test(path)
+  if (isCode && (!path.startsWith('test/') || graph.getText(path) !== '')) return []
+  const suite = isCode ? undefined : /^docs\/|\.md$/.test(path) ? 'tidy' : findTestFolder(path)?.name
   // A bare word, such as `run`, is in most files.
   const name = posix.basename(path).includes('.') ? posix.basename(path) : path
   return [...graph.searchTestCode(text => text.includes(name)), ...tests.filter(test => findSuite(test) === suite)]

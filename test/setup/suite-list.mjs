@@ -23,7 +23,7 @@ function splitIntoShards({ name, needs = [], shards = 1, cores, needsBuild }, te
     const shardName = count === 1 ? name : `${name} ${shard + 1}/${count}`
     const shardFiles = files.filter((_, index) => index % count === shard)
     const runShard = (output, found) => run({ shardName, files: shardFiles, output, env: environmentFor(needs, found), found })
-    return { name: shardName, needs, cores, needsBuild, run: runShard }
+    return { name: shardName, files: shardFiles, needs, cores, needsBuild, run: runShard }
   })
 }
 
@@ -64,7 +64,7 @@ const seededSuites = seed => [
   script('fuzzer', `test/fuzz/run.mjs --seconds 30 --seed ${seed}`),
 ]
 
-/** A commit must pass or fail repeatably. This seed is beyond those of the quick tier, so that it adds cases. */
+/** A commit must pass or fail repeatably. This seed is beyond those of the other tiers, so that it adds cases. */
 const gateSeed = 1_000
 
 const fullSuites = tests => [

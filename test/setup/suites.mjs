@@ -1,6 +1,6 @@
 // The ways to run a suite, with one worker. Each prints to the open file `output`, and resolves with an outcome as `outcomes.mjs` describes it.
 import { spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
@@ -30,15 +30,10 @@ export function runPlaywright({ shardName, files, output, env }) {
     const config = join(projectFolder, 'test', 'e2e', 'playwright.config.ts')
     // Playwright empties its output folder when it starts, so each shard has its own.
     const results = join('test-results', shardName.replaceAll(/\W+/g, '-'))
-    const args = ['test', '--config', config, '--workers=1', '--reporter=json', '--output', results]
+    const args = ['test', '--config', config, '--workers=1', '--reporter=list,json', '--output', results]
     const status = await node([tool, ...args, ...files], output, { ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report })
     const result = readReport(report)
-    const outcome = checkedOutcome(result && outcomeOfPlaywright(result), status)
-    // Each of Playwright's own text reporters also prints the tests that pass.
-    for (const { path, tests } of outcome.files)
-      for (const { name, state, remark } of tests) if (state === 'failed') writeSync(output, `${path}: ${name}\n${remark}\n\n`)
-    for (const error of outcome.errors) writeSync(output, `${error}\n`)
-    return outcome
+    return checkedOutcome(result && outcomeOfPlaywright(result), status)
   })
 }
 

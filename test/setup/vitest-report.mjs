@@ -3,12 +3,6 @@ import { writeFileSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 
 export default class Report {
-  /** Vitest describes failures only at the end, which a long suite may not reach if it is interrupted. */
-  onTestCaseResult(test) {
-    const { state, name, remark } = testOf(test)
-    if (state === 'failed') process.stderr.write(`\nFailed: ${name}: ${remark}\n`)
-  }
-
   onTestRunEnd(modules, errors) {
     const report = { files: modules.map(fileOf), errors: errors.map(error => error.message) }
     writeFileSync(process.env.BROKERBENCH_REPORT, JSON.stringify(report))

@@ -38,7 +38,7 @@ it.each([
   expect(outcome.acknowledged).toBeGreaterThan(0)
 })
 
-// The script first bundles the simulator, which takes too long for the quick tier.
+// The script first bundles the simulator, which takes too long for every commit.
 it.each(bulk([], [4]))('`npm run sim` passes %i longer seeds', seedCount => {
   const script = fileURLToPath(new URL('run.mjs', import.meta.url))
   const args = [script, '--each', '--faults-seconds', '8', '--seeds', String(seedCount)]

@@ -33,7 +33,7 @@ export type Fault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'clock-jump'; readonly broker: number; readonly byMs: number }
 )
 
-/** A short plan for the quick tier. A random fault may last 20 s, during which the clients keep working. */
+/** A short plan for CI. A random fault may last 20 s, during which the clients keep working. */
 export const oneCrash: readonly Fault[] = [{ kind: 'crash', broker: 1, atMs: 1_500, forMs: 500 }]
 
 export interface PlanOptions {

@@ -95,7 +95,7 @@ export const appSubjects = {
       ),
       ...librdkafka('reset'),
     ],
-    inputs: ['src-main/cli/own/serve-test-cluster.ts', 'src-main/library'],
+    inputs: ['src-main/cli/own/serve-test-cluster.ts', 'src-main/library', 'src-main/schema-registry'],
   },
   connections: {
     tests: [
@@ -120,6 +120,9 @@ export const appSubjects = {
       'src-main/cli/connection',
       'src-main/cli/own/connections',
       'src-main/connections',
+      'src-main/cli/mcp',
+      'broker-core/client/metadata',
+      'broker-core/client/properties',
     ],
   },
   reading: {
@@ -157,6 +160,11 @@ export const appSubjects = {
       'src-main/records/topic-set',
       'src-main/transfer/browse',
       'src-main/transfer/export',
+      'src-main/api/handlers/search-handlers.ts',
+      'src-main/cli/own/records/topic-set-options.ts',
+      'src-main/formats/fields',
+      'src-main/shared/plan-gaps.ts',
+      'src-main/shared/query',
     ],
   },
   writing: {
@@ -186,6 +194,9 @@ export const appSubjects = {
       'src-main/records/dead-letters',
       'src-main/records/produce',
       'src-main/transfer',
+      'src-main/cli/connection',
+      'src-main/cli/own/masking',
+      'src-main/contract/calls/transfer.ts',
     ],
   },
   'slices and masking': {
@@ -248,6 +259,7 @@ export const appSubjects = {
       'src-main/cli/own/group-diagnosis.ts',
       'src-main/diagnosis',
       'src-main/sampling',
+      'src-main/cli/own/read-findings.ts',
     ],
   },
   'record history': {
@@ -288,6 +300,7 @@ export const appSubjects = {
       'docs/reference/share-consumer.md',
       'test/package',
       'src-main/library',
+      'packaging/runtime',
     ],
   },
   kerberos: {
@@ -300,6 +313,7 @@ export const appSubjects = {
       'src-main/connections/pasted/security',
       'src-main/contract/calls/authentication.ts',
       'test/helpers/clusters/kdc.ts',
+      '.ci/install-packages',
     ],
   },
   tunnels: {
@@ -315,6 +329,7 @@ export const appSubjects = {
       'src-main/contract/calls/tunnel.ts',
       'src-main/contract/tunnel-text.ts',
       'src-main/contract/views/tunnels.ts',
+      '.ci/install-packages',
     ],
   },
   python: {
@@ -346,6 +361,7 @@ export const appSubjects = {
       'src-main/base/process',
       'src-main/local-cluster',
       'src-main/settings/directories.ts',
+      '.ci/install-packages',
     ],
   },
 }

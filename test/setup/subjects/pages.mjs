@@ -8,9 +8,7 @@ export const pageSubjects = {
     inputs: ['src-renderer'],
   },
   shell: {
-    tests: [
-      ...browser('foreign', 'frame', 'layout', 'restricted', 'settings', 'small-window', 'steady-layout', 'tasks', 'workspace'),
-    ],
+    tests: browser('foreign', 'frame', 'layout', 'restricted', 'settings', 'small-window', 'steady-layout', 'tasks', 'workspace'),
     inputs: [
       'src-renderer/app',
       'src-renderer/bridge',
@@ -21,6 +19,17 @@ export const pageSubjects = {
       'src-renderer/tasks',
       'src-renderer/widgets',
       'src-renderer/features/settings',
+      'src-main/api/web',
+      'src-main/shared/commands',
+    ],
+  },
+  layout: {
+    tests: browser('layout'),
+    inputs: [
+      'src-renderer/features/inspector',
+      'src-renderer/features/messages/grid',
+      'src-renderer/features/produce',
+      'src-renderer/features/schemas',
     ],
   },
   messages: {
@@ -34,6 +43,7 @@ export const pageSubjects = {
       'src-renderer/navigation/topic-address.ts',
       'src-main/records/messages',
       'src-main/shared/time',
+      'src-main/shared/query',
     ],
   },
   rows: {
@@ -110,11 +120,16 @@ export const pageSubjects = {
   },
   'dead letters': {
     tests: browser('dead-letters'),
-    inputs: ['src-renderer/features/dead-letters'],
+    inputs: ['src-renderer/features/dead-letters', 'src-main/records/dead-letters', 'src-main/transfer/dead-letters'],
   },
   schemas: {
     tests: browser('schemas'),
-    inputs: ['src-renderer/features/schemas'],
+    inputs: [
+      'src-renderer/features/schemas',
+      'src-renderer/app/topic',
+      'src-main/formats/decoders/identify-schema.ts',
+      'src-main/schema-registry',
+    ],
   },
   snapshots: {
     tests: browser('snapshots'),
@@ -151,6 +166,7 @@ export const pageSubjects = {
       'src-renderer/bridge',
       'electron-builder.yml',
       'electron.config.ts',
+      'src-main/shared/commands',
     ],
   },
 }
