@@ -51,6 +51,7 @@ export const appSubjects = {
         'compare-contents',
         'init-command',
         'project-exit-status',
+        'project-up',
         'project-update',
       ),
     ],
@@ -124,6 +125,32 @@ export const appSubjects = {
       'broker-core/client/metadata',
       'broker-core/client/properties',
     ],
+  },
+  'read-only tours': {
+    tests: integration('read-only-commands', 'read-only-mcp'),
+    inputs: [
+      'broker-core/client/connections',
+      'broker-core/client/write-guard.ts',
+      'src-main/api/admit-write.ts',
+      'src-main/api/write-guards.ts',
+      'src-main/cli',
+      'src-main/connections',
+    ],
+  },
+  'results of commands': {
+    tests: ['test/package/results'],
+    inputs: [
+      'src-main/chaos',
+      'src-main/cli/own/records',
+      'src-main/formats',
+      'src-main/records',
+      'src-main/shared',
+      'src-main/transfer',
+    ],
+  },
+  'test runner': {
+    tests: integration('ci-selection'),
+    inputs: ['test/run.mjs', 'test/run-changed.mjs', 'test/setup'],
   },
   reading: {
     tests: [
