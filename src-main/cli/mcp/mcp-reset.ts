@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { InputOf } from '../../contract/contract.ts'
 import type { ResetRow } from '../../contract/views/resets.ts'
+import { rangeProblem } from '../../shared/time/parse-time.ts'
 import type { ClusterApi } from '../connection/cluster-api.ts'
 import { parseSelection } from '../own/records/selection-options.ts'
 import { CommandFailure } from '../shell/failure.ts'
@@ -95,7 +96,8 @@ function parseTarget({ to, partition, offset }: TargetArguments, onNote: (note: 
 
 function parseTo(to: string, onNote: (note: string) => void): ResetTarget {
   if (to === 'latest') return { kind: to }
-  const { start } = parseSelection({ from: to }, { onNote })
+  const { start, untilMs } = parseSelection({ from: to }, { onNote })
+  if (untilMs !== null) throw new CommandFailure(`${to}: ${rangeProblem}`)
   return start.kind === 'time' ? start : { kind: 'earliest' }
 }
 

@@ -1,8 +1,10 @@
 // Finds the time in a log line. Whatever stands next to the time and could change it becomes part of it, so that `parseTime` either
 // applies or rejects it.
+import { datePattern, dayNamePattern, monthPattern, months, splitWeekday, weekdayPattern } from './day-names.ts'
 import { isPlausibleTime } from './record-time.ts'
 import { parseTime, type TimeParseOptions } from './parse-time.ts'
 import { isKnownZone, isZoneLike } from './time-of-day.ts'
+import { isRecent } from './time-phrases.ts'
 
 interface FoundTime {
   readonly date: string
@@ -15,7 +17,6 @@ interface FoundTime {
 type Found = FoundTime | { readonly problem: string } | undefined
 
 export const dayWithoutYear = /^(?:[a-z]{3,9},? )?(?:[a-z]{3,9}\.? \d\d?(?:st|nd|rd|th)?|\d\d? [a-z]{3,9})$/i
-const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
 
 export const removeDecoration = (text: string): string =>
   text
@@ -29,17 +30,26 @@ export const removeDecoration = (text: string): string =>
     // Kubernetes starts a line with its level, month and day: `I1103`.
     .replace(/^[IWEF](0[1-9]|1[0-2])(\d\d) /, (_, month: string, day: string) => `${months[Number(month) - 1]} ${day} `)
 
-const monthName = `(?:${months.join('|')})[a-z]*\\.?`
-const datePattern = [
-  String.raw`\d{1,4}[-/.]\d\d?[-/.]\d{1,4}\.?|\d{8}|today|yesterday`,
-  String.raw`\d\d?[ ./-]*${monthName}(?:[ ./,-]*\d{4})?`,
-  String.raw`${monthName} \d\d?(?:st|nd|rd|th)?(?:,? \d{4})?`,
-].join('|')
 const clockPattern = String.raw`\d\d?:\d\d(?::\d\d(?:[.,:]\d+)?)?(?: ?(?:[ap]m\b|[ap]\.m\.))?(?:Z|[+\-−]\d\d(?::?\d\d)?)?`
 const clockEnd = String.raw`(?=$|[ "'\])|;}]|[:,](?!\d)|\[)`
 const dateAndClock = new RegExp(String.raw`(?<![\w./:-])(${datePattern})[T ,:]+(${clockPattern})${clockEnd}`, 'i')
 const levels = 'TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL'
 const clockAfterLevel = new RegExp(String.raw`(?<=^(?:${levels})\]?:? \[?)()(${clockPattern})${clockEnd}`, 'i')
+/** Only its seconds, and a level, a bracket or a sentence after it, tell a log's clock from a phrase such as `10:15 last week`. */
+const leadingClock = new RegExp(
+  String.raw`^(?=\d\d?:\d\d:\d\d\S*(?: [ap]m)? ?(?:[[|]|(?:${levels}|[A-Z]{3}\])|\S+ \S+ \S))()(${clockPattern})${clockEnd}`,
+  'i',
+)
+/** Among the first words after a clock without a date, these could name its day. */
+const dayAfterClock = new RegExp(
+  String.raw`^,?(?: [^ [|]+){0,3}? [([]?(?:${dayNamePattern}|${datePattern}|${monthPattern} \d|tomorrow|ago|last|night|\d\d?(?:[./]\d\d?|st|nd|rd|th))(?![\w.])`,
+  'i',
+)
+const trailingWeekday = new RegExp(String.raw`\b${weekdayPattern},? $`, 'i')
+/** `minus 2h` or `+ 5 min`. */
+const trailingAmount = /^ ?(?:plus|minus|[+\-−±]) ?\d+ ?[a-z]+$/i
+/** Logs have seconds. After a clock without them, these continue a phrase: `to 10`, `for 2 hours`, `London time` or `last night`. */
+const phraseAfterClock = /^,? ?(?:(?:to|until|till?|through|and|or|for|[-–—]) ?\d|(?:\S+ ){1,3}time\b|(?:last|this|next) )/i
 const level = new RegExp(`^(?:${levels})$`)
 const meridiem = /^[ap]\.?m\.?$/i
 /** A second date after `to` or a dash, perhaps with a weekday in any language. */
@@ -56,10 +66,11 @@ const foreignZoneName =
 
 /** Finds the first date with a clock. The zone and the year may follow the clock, in either order. */
 function findInText(line: string): Found {
-  const match = dateAndClock.exec(line) ?? clockAfterLevel.exec(line)
+  const match = dateAndClock.exec(line) ?? clockAfterLevel.exec(line) ?? leadingClock.exec(line)
   if (match === null) return undefined
   const [whole, day = '', clock = ''] = match
-  const before = line.slice(0, match.index).replace(/\b(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? $/i, '')
+  let weekday = trailingWeekday.exec(line.slice(0, match.index))?.[0] ?? ''
+  const before = line.slice(0, match.index - weekday.length)
   const reject = (part: string) => ({
     problem: `can't tell whether “${part.trim()}” belongs to the time: paste only the time, with its zone`,
   })
@@ -68,8 +79,12 @@ function findInText(line: string): Found {
     (word, index) =>
       isKnownZone(word) ||
       meridiem.test(word) ||
-      /^\d\d?:\d\d|\d:\d\d:\d\d/.test(word) ||
-      (index === wordsBefore.length - 1 && (isZoneLike(word) || (dayWithoutYear.test(day) && /^\d+$/.test(word)))),
+      // The name of a rotated log file may have a time of its own.
+      (/^\d\d?:\d\d|\d:\d\d:\d\d/.test(word) && !word.includes('.log')) ||
+      (index === wordsBefore.length - 1 &&
+        (isZoneLike(word) ||
+          /^(?:before|after|until|ago|next)$/i.test(word) ||
+          (dayWithoutYear.test(day) && /^\d+$/.test(word)))),
   )
   if (stray !== undefined) return reject(stray)
   const parts = { date: day, time: clock }
@@ -82,6 +97,7 @@ function findInText(line: string): Found {
     const isYear = dayWithoutYear.test(parts.date) && /^20\d\d$/.test(plain ?? '') && !/^ \d+ \S+:\d+\]/.test(rest)
     const mayBeZone = isZoneLike(word) || /^(?:UTC|GMT) |\btime$/i.test(bracketed ?? '')
     if (isYear) parts.date += ` ${word}`
+    else if (weekday === '' && day !== '' && /^[A-Z]/.test(word) && splitWeekday(word).rest === '') weekday = `${word} `
     else if (meridiem.test(word)) parts.time += ` ${word}`
     else if (zones === 0 ? mayBeZone : zones === 1 && isKnownZone(word)) {
       parts.time += zones === 0 && bracketed === undefined ? ` ${word}` : ` (${word})`
@@ -92,8 +108,20 @@ function findInText(line: string): Found {
   // A single word could be a zone, as in `Tokyo`. After a date without a year, it is syslog's host name.
   const lastWord = /^ ?(?:\(([^()]+)\)|\[([A-Z]\w*)\]| ([^ []\S*))$/.exec(rest)?.slice(1).join('')
   const mayNameZone = lastWord !== undefined && !level.test(lastWord) && !(dayWithoutYear.test(day) && !rest.includes('('))
-  if (unappliedStart.test(rest) || rangeEnd.test(rest) || (zones === 0 && (mayNameZone || foreignZoneName.test(rest))))
+  const changesTime =
+    trailingAmount.test(rest) ||
+    (day === '' && dayAfterClock.test(rest)) ||
+    (!/:\d\d:/.test(clock) && phraseAfterClock.test(rest)) ||
+    // No log starts a line with `yesterday`, so every word after it was typed for a reason.
+    (/^(?:today|yesterday)$/i.test(day) && /\w/.test(rest))
+  if (
+    changesTime ||
+    unappliedStart.test(rest) ||
+    rangeEnd.test(rest) ||
+    (zones === 0 && (mayNameZone || foreignZoneName.test(rest)))
+  )
     return reject(rest.slice(0, 40))
+  parts.date = weekday + parts.date
   if (/\w/.test(before) || /\d:\d\d/.test(rest)) return { ...parts, note: describeChoice(parts) }
   return { ...parts, note: /\w/.test(rest) ? 'ignoring the text after the time' : undefined }
 }
@@ -174,6 +202,16 @@ const isUnixTime = ({ name, value }: Field): boolean =>
 const leadingUnixTime =
   /^(?:%\d\|(\d{10}\.\d+)\||(?:(\d{10}\.\d{3,9})|\[(\d{10}(?:\.\d+)?)\]) (?!(?:to|until|through|and|plus|minus) |\d{10})[\w[]\S* \S+ \S)/i
 
+/** In a line of columns without any clock, a single recent Unix timestamp is unlikely to be an id. */
+function findUnixColumn(line: string, nowMs: number | null): Found {
+  const words = line.split(' ')
+  const [date, ...others] = words.filter(it => /^\d{10}(?:\d{3}|\.\d+)?$/.test(it))
+  if (date === undefined || others.length > 0 || words.length < 6 || date === words[0] || /\b\d\d?:\d\d\b/.test(line))
+    return undefined
+  const isTime = isRecent(Number(date.slice(0, 10)) * 1_000, nowMs)
+  return isTime ? { date, time: '', note: describeChoice({ date, time: '' }) } : undefined
+}
+
 /** Prefers a time that precedes all fields, then the log's own timestamp field, and then the first time anywhere. */
 export function findTimeInLine(pasted: string, options: TimeParseOptions): Found {
   const line = pasted.replaceAll(/\s+/g, ' ').trim()
@@ -181,12 +219,12 @@ export function findTimeInLine(pasted: string, options: TimeParseOptions): Found
   if (unixTime !== undefined) return { date: unixTime, time: '', note: describeChoice({ date: unixTime, time: '' }) }
   const fields = listFields(line)
   const head = removeDecoration(line.slice(0, fields[0]?.index))
-  if (dateAndClock.test(head) || clockAfterLevel.test(head)) return findInText(removeDecoration(line))
+  if (dateAndClock.test(head) || clockAfterLevel.test(head) || leadingClock.test(head)) return findInText(removeDecoration(line))
   const ownField = findOwnField(fields)
   const others = fields.filter(it => dateAndClock.test(it.value) || isUnixTime(it))
   for (const field of ownField === undefined ? others : [ownField, ...others]) {
     const found = findInField(field, fields, options)
     if (found !== undefined) return found
   }
-  return findInText(removeDecoration(line))
+  return findInText(removeDecoration(line)) ?? findUnixColumn(line, options.nowMs)
 }

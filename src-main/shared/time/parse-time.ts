@@ -2,17 +2,14 @@
 // UTC (`asUtc`), and the zone is applied afterwards. For example, `13.08.2024 11:42 CEST` first becomes 11:42 UTC, and then 09:42 UTC.
 import { dayMs } from './time-units.ts'
 import { parseDurationMs } from '../text/amounts.ts'
+import { dayNamePattern, formatWeekday, splitWeekday, type Weekday } from './day-names.ts'
 import { parseCalendarDate, parseIsoMs, type DateOrder } from './parse-date.ts'
-import { applyTypedZone, classifyHyphen, isKnownZone, parseClockMs, trailingTimeOfDay } from './time-of-day.ts'
-import { resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
+import { applyTypedZone, classifyHyphen, findZoneAmbiguity, isKnownZone, parseClockMs, trailingTimeOfDay } from './time-of-day.ts'
+import { type ResolvedLocalTime, resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
 
 /** A parsed time, or the reason why the input is invalid. */
 export type ParsedTime =
-  | {
-      readonly timestampMs: number
-      /** A note for the user, or null. */
-      readonly note: string | null
-    }
+  | ResolvedLocalTime
   /** `isUnclear` is set if the input is ambiguous. */
   | { readonly problem: string; readonly isUnclear?: true }
 
@@ -23,6 +20,10 @@ export interface TimeParseOptions {
   readonly nowMs: number | null
   /** For dates such as 03/04/2024, which are rejected without it. */
   readonly dateOrder?: DateOrder | null
+  /** Set if the text can only be meant as a time, unlike a query's operand. Then `2h` and `friday` are times too. */
+  readonly isTyped?: boolean
+  /** Makes `23:40` and `Friday 23:40` their latest occurrence that is not in the future. Otherwise they may be later today. */
+  readonly seeksPast?: boolean
 }
 
 /** The latest time that a JavaScript Date can hold. */
@@ -43,7 +44,7 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
   const parsedTime =
     parseIsoTimestamp(cleanedText) ??
     parseAnnotatedTime(cleanedText, options) ??
-    parseRelativeTime(cleanedText, options.nowMs) ??
+    parseRelativeTime(cleanedText, options) ??
     parseEpochTime(cleanedText) ??
     parseDateTime(cleanedText, options)
   if ('problem' in parsedTime) return parsedTime
@@ -83,9 +84,9 @@ function findOffsetMs(timestampMs: number, zone: string): number {
 }
 
 /** Returns undefined if the start of a range is invalid, or is relative like `-2d`. */
-function findAbsoluteStartMs(from: string, options: TimeParseOptions): number | undefined {
+export function findAbsoluteStartMs(from: string, options: TimeParseOptions): number | undefined {
   const start = parseTime(from, options)
-  const isRelative = parseRelativeTime(from.trim(), options.nowMs) !== undefined
+  const isRelative = parseRelativeTime(from.trim(), options) !== undefined
   return isRelative || 'problem' in start ? undefined : start.timestampMs
 }
 
@@ -96,26 +97,26 @@ function findAbsoluteStartMs(from: string, options: TimeParseOptions): number | 
 export function parseEndTime(text: string, options: TimeParseOptions, from = ''): ParsedTime {
   const parsed = parseTimeAfter(text, options, from)
   const plainText = resolveDayName(stripRedundantParts(text), options)
-  const date = parseCalendarDate(plainText.replace(annotation, ''), options.dateOrder ?? null)
+  const date = parseCalendarDate(splitWeekday(plainText).rest.replace(annotation, ''), options.dateOrder ?? null)
   // Text that includes a time of day does not parse as a calendar date.
   const isDateOnly = 'asUtc' in date
   if ('problem' in parsed || !isDateOnly) return parsed
   return parseTime(formatDate(date.asUtc + dayMs) + (annotation.exec(plainText)?.[0] ?? ''), options)
 }
 
-/** Removes extra spaces, the console consumer's `CreateTime:`, the weekday and the German `Uhr`, none of which changes the time. */
+/** Removes extra spaces, the console consumer's `CreateTime:` and the German `Uhr`, none of which changes the time. */
 const stripRedundantParts = (text: string): string =>
   text
     .replaceAll(/\s+/g, ' ')
     .trim()
     .replace(/^(?:CreateTime|LogAppendTime):/, '')
-    .replace(/^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? /i, '')
     .replace(/ ?Uhr\b/, '')
 
 /** `(UTC-05:00)` or `[Europe/Berlin]`, at the end of a time. */
 const annotation = / ?[([](?<remark>[^()[\]]*)[)\]]$/
-const harmlessRemark =
-  /^(?:.+ ago|local(?: time)?|today|yesterday|(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?)$/i
+const dayRemark = new RegExp(`^${dayNamePattern}$`, 'i')
+/** These only repeat what a date says. */
+const relativeRemark = /^(?:.+ ago|today|yesterday)$/i
 
 /** Applies a zone in brackets. Any other remark is rejected unless it can't change the time. */
 function parseAnnotatedTime(text: string, options: TimeParseOptions): ParsedTime | undefined {
@@ -124,13 +125,17 @@ function parseAnnotatedTime(text: string, options: TimeParseOptions): ParsedTime
   const remark = match.groups?.remark?.trim().replace(/^(UTC|GMT) (?=[+\-−])/, '$1') ?? ''
   const timeText = text.slice(0, match.index)
   const time = annotation.test(timeText) ? describeInvalidTime(options) : parseTime(timeText, options)
-  if ('problem' in time || harmlessRemark.test(remark)) return time
+  if ('problem' in time || /^local(?: time)?$/i.test(remark)) return time
   const timeOfDay = trailingTimeOfDay.exec(normalizeDateTimeOrder(timeText))
   const ownZone = timeOfDay?.groups?.zone
   const unclear = { problem: `can't apply “${remark}”: remove it, or write a time zone such as +01:00 or Europe/Berlin` }
+  const hasDay = timeOfDay?.index !== 0
+  if (hasDay && relativeRemark.test(remark)) return time
+  if (dayRemark.test(remark)) return parseTime(`${remark} ${timeText}`, options)
+  if (relativeRemark.test(remark)) return unclear
   const isExact =
     ownZone === undefined
-      ? (parseEpochTime(timeText) ?? parseRelativeTime(timeText, options.nowMs)) !== undefined
+      ? (parseEpochTime(timeText) ?? parseRelativeTime(timeText, options)) !== undefined
       : /\d|^(?:Z|UTC)$/i.test(ownZone)
   // A name only describes an exact time, as in `GMT+0800 (China Standard Time)`. An offset, a clock or PM could contradict it.
   if (isExact && !/^(?:UTC|GMT)?[+\-−]\d|\d:\d\d|^[ap]\.?m\.?$/i.test(remark)) return time
@@ -146,14 +151,23 @@ function parseAnnotatedTime(text: string, options: TimeParseOptions): ParsedTime
   return agrees ? time : { problem: `the time zones ${ownZone} and ${remark} differ: remove one` }
 }
 
-/** Replaces `today` or `yesterday` with its date. */
-function resolveDayName(text: string, { nowMs, timeZone }: TimeParseOptions): string {
+/** Replaces `today`, `yesterday` or a weekday that is the whole text with its date. */
+function resolveDayName(text: string, { nowMs, timeZone, isTyped }: TimeParseOptions): string {
   if (nowMs === null) return text
-  return text.replace(/^(?:today|yesterday)\b(?: at\b)?/i, dayName => {
-    const daysAgo = /^yesterday/i.test(dayName) ? 1 : 0
-    const localMs = nowMs + zoneOffsetMs(nowMs, timeZone) - daysAgo * dayMs
-    return formatDate(localMs)
-  })
+  const { weekday, rest } = splitWeekday(text)
+  if (isTyped && weekday !== undefined && rest === '') return formatDate(findLatestWeekday(weekday, findToday(nowMs, timeZone)))
+  return text.replace(/^(?:today|yesterday)\b(?: at\b)?/i, dayName =>
+    formatDate(findToday(nowMs, timeZone) - (/^yesterday/i.test(dayName) ? dayMs : 0)),
+  )
+}
+
+/** Returns today's midnight as if it were in UTC. */
+const findToday = (nowMs: number, timeZone: string): number => Math.floor((nowMs + zoneOffsetMs(nowMs, timeZone)) / dayMs) * dayMs
+
+function findLatestWeekday({ name, excludesToday }: Weekday, todayAsUtc: number): number {
+  let asUtc = excludesToday ? todayAsUtc - dayMs : todayAsUtc
+  while (formatWeekday(asUtc) !== name) asUtc -= dayMs
+  return asUtc
 }
 
 /** A fast path for the most common format, because a file may contain a million timestamps. */
@@ -163,11 +177,11 @@ function parseIsoTimestamp(text: string): ParsedTime | undefined {
   return Number.isNaN(timestampMs) ? undefined : { timestampMs, note: null }
 }
 
-/** Parses `now`, `-15m`, `now-15m`, `2 hours ago` or `an hour ago`. */
-function parseRelativeTime(text: string, nowMs: number | null): ParsedTime | undefined {
+/** Parses `now`, `-15m`, `now-15m`, `2 hours ago` or `an hour ago`, and if it is typed, `2h` or `last 15 minutes`. */
+function parseRelativeTime(text: string, { nowMs, isTyped }: TimeParseOptions): ParsedTime | undefined {
   if (nowMs === null) return undefined
   if (text.toLowerCase() === 'now') return { timestampMs: nowMs, note: null }
-  const duration = findRelativeDuration(text)
+  const duration = findRelativeDuration(text) ?? (isTyped ? findBareDuration(text) : undefined)
   const isCapitalM = duration !== undefined && /^[\d. ]+M$/.test(duration)
   // `now-1M` is how Grafana and Kibana write a month.
   if (isCapitalM && /^now/i.test(text))
@@ -181,6 +195,14 @@ function findRelativeDuration(text: string): string | undefined {
   const agoDuration = /^(?<duration>.+) ago$/i.exec(text)?.groups?.duration
   if (agoDuration !== undefined) return agoDuration.replace(/^an? /i, '1 ')
   return /^(?:now ?)?-(?<duration>\s*\d+(?:\.\d+)?\s*[a-z]+)$/i.exec(text)?.groups?.duration
+}
+
+/** Returns `2h` for `2h` and `last 2h`, and `1 hour` for `past hour`. `last week` is left out, because it may be a calendar week. */
+export function findBareDuration(text: string): string | undefined {
+  const duration = text
+    .replace(/^(?:in )?(?:the )?(?:(?:last|past) (?=minute$|hour$)|past (?=day$|week$))/i, '1 ')
+    .replace(/^(?:in )?(?:the )?(?:last|past) /i, '')
+  return /^(?:\d|P).*[a-z]$/i.test(duration) && parseDurationMs(duration, 'decimal').value !== undefined ? duration : undefined
 }
 
 /**
@@ -204,29 +226,58 @@ function parseEpochTime(text: string): ParsedTime | undefined {
   return { timestampMs: Math.floor(Number(text) / unit.perMs + roundingToleranceMs), note: unit.note }
 }
 
-/** Parses a date, a time of day, or a date followed by a time of day. A date alone means its midnight, and a time alone means today. */
+/** Parses a date, a time of day, or a date followed by a time of day. A weekday may come first. A date alone means its midnight. */
 function parseDateTime(typedText: string, options: TimeParseOptions): ParsedTime {
-  const text = normalizeDateTimeOrder(typedText)
+  const { weekday, rest } = splitWeekday(typedText)
+  const text = normalizeDateTimeOrder(rest)
   const timeOfDay = trailingTimeOfDay.exec(text)
   const dateText = timeOfDay === null ? text : text.slice(0, timeOfDay.index)
   const date = parseCalendarDate(dateText, options.dateOrder ?? null)
   // The problem is empty if the text does not even resemble a date. The general message is used then.
   if ('problem' in date) return date.problem === '' ? describeInvalidTime(options) : date
-  const midnightAsUtc = date.isMissing ? todayAsUtc(timeOfDay, options) : date.asUtc
-  const timeMs = timeOfDay === null ? 0 : parseClockMs(timeOfDay)
-  if (midnightAsUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
+  if (date.isMissing) return timeOfDay === null ? describeInvalidTime(options) : parseWithoutDate(timeOfDay, weekday, options)
+  if (weekday !== undefined && weekday.name !== formatWeekday(date.asUtc))
+    return { problem: `${formatDate(date.asUtc)} is a ${formatWeekday(date.asUtc)}, not a ${weekday.name}: correct one of them` }
+  if (timeOfDay !== null) return parseOnDay(date.asUtc, timeOfDay, options)
+  // Where midnight occurs twice, the day still begins only once.
+  const { timestampMs, note } = resolveLocalTime(date.asUtc, options.timeZone)
+  return { timestampMs, note }
+}
+
+function parseWithoutDate(timeOfDay: RegExpExecArray, weekday: Weekday | undefined, options: TimeParseOptions): ParsedTime {
+  const { nowMs, timeZone, seeksPast } = options
+  if (nowMs === null) return describeInvalidTime(options)
+  const today = findToday(nowMs, timeZone)
+  const day = weekday === undefined ? today : findLatestWeekday(weekday, today)
+  if (!seeksPast) return parseOnDay(day, timeOfDay, options)
+  // In a zone that is typed with the time, it may already be tomorrow, or still be yesterday.
+  const shifts = weekday === undefined ? [1, 0, -1, -2] : [0, -7]
+  for (const shift of shifts) {
+    const time = parseOnDay(day + shift * dayMs, timeOfDay, options)
+    if ('problem' in time) return time
+    if (time.timestampMs > nowMs) continue
+    return shift < 0 ? { ...time, note: time.note ?? `not yet reached today: using ${formatDate(day + shift * dayMs)}` } : time
+  }
+  return describeInvalidTime(options)
+}
+
+function parseOnDay(midnightAsUtc: number, timeOfDay: RegExpExecArray, options: TimeParseOptions): ParsedTime {
+  const timeMs = parseClockMs(timeOfDay)
+  if (timeMs === undefined) return describeInvalidTime(options)
   const asUtc = midnightAsUtc + timeMs
-  const typedZone = timeOfDay?.groups?.zone
-  if (timeOfDay === null || typedZone === undefined) return resolveLocalTime(asUtc, options.timeZone)
+  const typedZone = timeOfDay.groups?.zone
+  if (typedZone === undefined) return resolveLocalTime(asUtc, options.timeZone)
   // Files have no ranges.
   const hyphen = options.nowMs === null ? undefined : classifyHyphen(timeOfDay)
   if (hyphen === 'range') return { problem: rangeProblem }
-  if (hyphen === 'ambiguous')
+  const mayEndAtHour = options.isTyped && /^[ ,]*\d\d?:\d\d(?: ?[ap]m)?-\d\d?$/i.test(timeOfDay[0])
+  if (hyphen === 'ambiguous' || mayEndAtHour)
     return {
-      problem: `${typedZone} could be the end of a range or a UTC offset: write “to ${typedZone.slice(1)}” or “UTC${typedZone}”`,
+      problem: `${typedZone} could be the end of a range or a UTC offset: write “to ${typedZone.slice(1)}${mayEndAtHour ? ':00' : ''}” or “UTC${typedZone}”`,
       isUnclear: true,
     }
-  const time = applyTypedZone(asUtc, typedZone)
+  // In a file, CST has the meaning that e-mail gives it.
+  const time = (options.isTyped ? findZoneAmbiguity(typedZone) : undefined) ?? applyTypedZone(asUtc, typedZone)
   return hyphen === 'offset' && 'note' in time ? { ...time, note: `reading ${typedZone} as a UTC offset` } : time
 }
 
@@ -238,7 +289,8 @@ const describeInvalidTime = ({ nowMs }: TimeParseOptions): ParsedTime => ({
 /** `20240813T114207Z` */
 const compactTimestamp = /^(?<date>\d{8})T?(?<hour>\d\d)(?<minute>\d\d)(?<second>\d\d)?(?=$|[Z+.-])/
 /** `Aug 13 11:42:07 CEST 2024`, as printed by Java and `date`. */
-const yearLastTimestamp = /^(?<day>[a-z]{3} \d{1,2}) (?<time>\d\d:\d\d:\d\d)(?<zone> [a-z]{3,5})? (?<year>\d{4})$/i
+const yearLastTimestamp =
+  /(?<=^|^[a-z]+\.?,? )(?<day>[a-z]{3} \d{1,2}) (?<time>\d\d:\d\d:\d\d)(?<zone> [a-z]{3,5})? (?<year>\d{4})$/i
 
 /** Rewrites a `compactTimestamp` or `yearLastTimestamp` as a date followed by a time with colons. Other text stays unchanged. */
 function normalizeDateTimeOrder(text: string): string {
@@ -246,11 +298,4 @@ function normalizeDateTimeOrder(text: string): string {
   if (compactMatch === null) return text.replace(yearLastTimestamp, '$<day> $<year> $<time>$<zone>')
   const { date, hour, minute, second = '00' } = compactMatch.groups ?? {}
   return `${date} ${hour}:${minute}:${second}${text.slice(compactMatch[0].length)}`
-}
-
-/** Returns the start of today, for a time of day without a date. Undefined if there is no time of day either, or if a date is required. */
-function todayAsUtc(timeOfDay: RegExpExecArray | null, { nowMs, timeZone }: TimeParseOptions): number | undefined {
-  if (timeOfDay === null || nowMs === null) return undefined
-  const localMs = nowMs + zoneOffsetMs(nowMs, timeZone)
-  return localMs - (localMs % dayMs)
 }

@@ -1,9 +1,19 @@
-// Reads the ends of a time range, which are often pasted from a log. Queries and imports use only `parseTime`, for which a log line or a
-// date without a year is just text.
+// Reads the times that people type, or paste from a log. Queries and imports use only `parseTime`, for which a log line, a date without a
+// year or a phrase such as `2pm yesterday` is just text.
 import { parseDurationMs } from '../text/amounts.ts'
+import { splitWeekday } from './day-names.ts'
 import { dayWithoutYear, findOwnField, findTimeInLine, findZoneField, listFields, removeDecoration } from './log-line.ts'
-import { type ParsedTime, parseEndTime, parseTime, rangeProblem, type TimeParseOptions } from './parse-time.ts'
+import {
+  findAbsoluteStartMs,
+  findBareDuration,
+  type ParsedTime,
+  parseEndTime,
+  parseTime,
+  rangeProblem,
+  type TimeParseOptions,
+} from './parse-time.ts'
 import { trailingTimeOfDay } from './time-of-day.ts'
+import { explainVaguePhrase, normalizePhrase } from './time-phrases.ts'
 import { dayMs } from './time-units.ts'
 
 /** An end is undefined if it is open. */
@@ -11,6 +21,8 @@ interface ParsedRange {
   readonly start: ParsedTime | undefined
   readonly end: ParsedTime | undefined
 }
+
+const forTypedText = (options: TimeParseOptions): TimeParseOptions => ({ seeksPast: true, ...options, isTyped: true })
 
 /** Parses both ends of a range. `from` may itself be a range, whose end `until` must then match. */
 export function parseRange(from: string | undefined, until: string | undefined, options: TimeParseOptions): ParsedRange {
@@ -30,29 +42,54 @@ export function parseRange(from: string | undefined, until: string | undefined, 
   }
 }
 
-/** Parses a single time, and rejects a range. */
-export const parseFrom = (text: string, options: TimeParseOptions): ParsedTime =>
-  splitRange(text, options) === undefined
-    ? parsePasted(rewriteTime(text, options), plainText => parseTime(plainText, options))
-    : { problem: rangeProblem }
+/** Parses a single time, and rejects a range. It seeks the past, unless `seeksPast` is false. */
+export function parseFrom(text: string, clock: TimeParseOptions): ParsedTime {
+  const options = forTypedText(clock)
+  if (splitRange(text, options) !== undefined) return { problem: rangeProblem }
+  return parsePasted(rewriteTime(text, options), plainText => parseTime(plainText, options))
+}
 
 /** `from` is the start of the range as it was typed, or empty. */
-function parseUntil(text: string, options: TimeParseOptions, from: string): ParsedTime {
+function parseUntil(text: string, clock: TimeParseOptions, from: string): ParsedTime {
+  const options = forTypedText(clock)
   if (splitRange(text, options) !== undefined) return { problem: 'this is a range: enter it as the start, which sets both ends' }
   const plainFrom = rewriteTime(from, options).text
   const start = parseTime(plainFrom, options)
-  const rewritten = rewriteTime(text, options, 'problem' in start ? undefined : start.timestampMs)
-  return parsePasted(rewritten, plainText => parseEndTime(plainText, options, plainFrom))
+  const startMs = 'problem' in start ? undefined : start.timestampMs
+  const rewritten = rewriteTime(text, options, startMs)
+  const duration = findBareDuration(rewritten.text)
+  if (duration !== undefined && findAbsoluteStartMs(plainFrom, options) !== undefined)
+    return { problem: `${duration} could count from the start or back from now: write a time, or “${duration} ago”` }
+  return parsePasted(rewritten, plainText => {
+    const end = parseEndTime(plainText, options, plainFrom)
+    if ('problem' in end || startMs === undefined || end.timestampMs > startMs) return end
+    // From `-1h` until `23:00` ends later today.
+    const laterEnd = parseTime(plainText, { ...options, seeksPast: false })
+    return findAbsoluteStartMs(plainFrom, options) === undefined || splitWeekday(plainText).weekday !== undefined ? laterEnd : end
+  })
+}
+
+/**
+ * Tells whether a typed time moves with the clock: by its `day`, as `-6h` and `yesterday 2pm` do, or because it is only a `time-of-day`.
+ * A time from a log is `fixed`, even without a year.
+ */
+export function classifyTypedTime(typed: string, nowMs: number): 'fixed' | 'day' | 'time-of-day' {
+  const text = normalizePhrase(typed, nowMs)
+  const canParse = (atMs: number | null) => !('problem' in parseTime(text, forTypedText({ timeZone: 'UTC', nowMs: atMs })))
+  if (!canParse(nowMs) || canParse(null)) return 'fixed'
+  return /^\d\d?:\d\d/.test(text) ? 'time-of-day' : 'day'
 }
 
 type SplitRange = { readonly from: string; readonly until: string } | { readonly problem: string }
 
-const rangeSeparator = / (?:to|until|through|and) | ?(?:->|--|\.{2,3}|[-−–—→~/]) ?/gi
+const rangeSeparator = / (?:to|until|till|through|and) | ?(?:->|--|\.{2,3}|[-−–—→~/]) ?/gi
 /** Longer text is a log line. */
 const rangeCharsMax = 200
 
 /** Returns the texts of both ends, each complete in itself, or undefined if the text is not a range. */
-export function splitRange(pasted: string, options: TimeParseOptions): SplitRange | undefined {
+export function splitRange(pasted: string, clock: TimeParseOptions): SplitRange | undefined {
+  if (pasted.length > lineCharsMax) return undefined
+  const options = forTypedText(clock)
   const parseWhole = (text: string): ParsedTime => {
     const rewritten = rewriteTime(text, options)
     return rewritten.note === undefined ? parsePasted(rewritten, it => parseTime(it, options)) : { problem: '' }
@@ -68,14 +105,14 @@ export function splitRange(pasted: string, options: TimeParseOptions): SplitRang
   if (copied !== undefined && (isTime(copied.from) || isTime(copied.until)))
     return { from: addZone(copied.from, copied.zone), until: addZone(copied.until, copied.zone) }
   if (whole.isUnclear || text.length > rangeCharsMax) return undefined
-  const bare = text.replace(/^(?:from|between) /i, '')
+  const bare = normalizePhrase(text, options.nowMs).replace(/^(?:from|between) /i, '')
   for (const { 0: separator, index } of bare.matchAll(rangeSeparator)) {
     const from = bare.slice(0, index)
     const until = bare.slice(index + separator.length)
-    if (isTime(from) && isTime(until)) return shareClockParts(rewriteEnd(from), rewriteEnd(until))
     // An ISO 8601 interval may have a duration in place of one end.
     const [duration, time] = from.startsWith('P') ? [from, until] : [until, from]
     const durationMs = separator === '/' && duration.startsWith('P') ? parseDurationMs(duration).value : undefined
+    if (durationMs === undefined && isTime(from) && isTime(until)) return shareClockParts(rewriteEnd(from), rewriteEnd(until))
     const anchor = durationMs === undefined ? undefined : parseWhole(time)
     if (durationMs === undefined || anchor === undefined || 'problem' in anchor) continue
     const other = new Date(anchor.timestampMs + (time === from ? durationMs : -durationMs)).toJSON() ?? duration
@@ -154,6 +191,8 @@ interface RewrittenTime {
 function parsePasted({ text, assumedYear, note, problem }: RewrittenTime, parse: (text: string) => ParsedTime): ParsedTime {
   const parsed = problem === undefined ? parse(text) : { problem }
   if ('problem' in parsed) return parsed
+  if (parsed.occurrences !== undefined)
+    return { problem: `this time occurs twice when the clocks change: write ${parsed.occurrences.join(' or ')}`, isUnclear: true }
   const notes = [assumedYear && `assuming the year ${assumedYear}`, note, parsed.note]
   return { ...parsed, note: notes.filter(Boolean).join('; ') || null }
 }
@@ -161,13 +200,18 @@ function parsePasted({ text, assumedYear, note, problem }: RewrittenTime, parse:
 /** Keeps typing responsive if a whole file is pasted. */
 const lineCharsMax = 20_000
 
-function rewriteTime(pasted: string, options: TimeParseOptions, startMs?: number): RewrittenTime {
-  const plain = pasted.trim().length > rangeCharsMax ? undefined : parseTime(pasted, options)
+/** Of a long line, only the start can be a phrase or a log's date. */
+const normalizeStart = (text: string, nowMs: number | null): string =>
+  text.replace(new RegExp(String.raw`^.{0,${rangeCharsMax}}(?<=\S)(?=\s|$)`, 's'), start => normalizePhrase(start, nowMs))
+
+function rewriteTime(typed: string, options: TimeParseOptions, startMs?: number): RewrittenTime {
+  const pasted = normalizeStart(typed.trim(), options.nowMs)
+  const plain = pasted.length > rangeCharsMax ? undefined : parseTime(pasted, options)
   if (plain !== undefined && ('timestampMs' in plain || plain.isUnclear)) return { text: pasted }
   const line = pasted.slice(0, lineCharsMax)
-  const found =
-    findTimeInLine(line, options) ??
-    (plain === undefined ? { problem: 'found no time in this text' } : { date: removeDecoration(line), time: '' })
+  const foundInLine = findTimeInLine(line, options)
+  const problem = plain === undefined ? 'found no time in this text' : explainVaguePhrase(line)
+  const found = foundInLine ?? (problem === undefined ? { date: removeDecoration(line), time: '', note: undefined } : { problem })
   if ('problem' in found) return { text: '', problem: found.problem }
   const { date, time, note } = found
   // The time itself may have been cut off, and lost its zone.
@@ -176,7 +220,8 @@ function rewriteTime(pasted: string, options: TimeParseOptions, startMs?: number
   const { nowMs } = options
   if (nowMs === null || !dayWithoutYear.test(date)) return { text: `${date} ${time}`, note }
   const formatIn = (year: number) => `${date} ${year} ${time}`
-  const assumedYear = chooseYear(year => parseTime(formatIn(year), options), nowMs, startMs)
+  // A wrong weekday must be rejected, rather than select a year in which it is right.
+  const assumedYear = chooseYear(year => parseTime(splitWeekday(formatIn(year)).rest, options), nowMs, startMs)
   return { text: formatIn(assumedYear), assumedYear, note }
 }
 

@@ -39,6 +39,8 @@ export interface ResolvedLocalTime {
   readonly timestampMs: number
   /** A note if the time was affected by a clock change, otherwise null. */
   readonly note: string | null
+  /** If the local time occurs twice, both occurrences with their UTC offsets, as they can be typed. */
+  readonly occurrences?: readonly string[]
 }
 
 /** Converts a local time (given as if it were UTC) to a timestamp. */
@@ -50,11 +52,18 @@ export function resolveLocalTime(asUtc: number, timeZone: string): ResolvedLocal
   // Without a match, a clock change skips this time. The first candidate moves it forward by the length of the gap.
   if (matches.length === 0)
     return { timestampMs: candidates[0] as number, note: 'this time is skipped when the clocks change: moved forward' }
+  const timestampMs = Math.min(...matches)
+  if (matches.length === 1) return { timestampMs, note: null }
+  const localTime = formatLocalTime(timestampMs, timeZone).replace(/(?::00)?\.000$/, '')
   return {
-    timestampMs: Math.min(...matches),
-    note: matches.length > 1 ? 'this time occurs twice when the clocks change: using the first' : null,
+    timestampMs,
+    note: 'this time occurs twice when the clocks change: using the first',
+    occurrences: matches.map(ms => `${localTime} ${formatUtcOffset(asUtc - ms)}`),
   }
 }
+
+const formatUtcOffset = (offsetMs: number): string =>
+  `UTC${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`
 
 /** For example `2026-11-20 14:03:00.012`. It is several times faster than `Intl`, which matters for an export. */
 export const formatLocalTime = (ms: number, timeZone: string): string =>

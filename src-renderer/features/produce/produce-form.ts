@@ -6,7 +6,8 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { hasPlaceholder } from '../../../src-main/shared/placeholders.ts'
 import type { TopicSchemas } from '../../../src-main/contract/views/registry.ts'
 import type { ProduceDraft } from '../../common/records/produce-draft.ts'
-import { parseTime, type ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
+import type { ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
+import { parseFrom } from '../../../src-main/shared/time/pasted-time.ts'
 import { findEnvelopePart } from '../../../src-main/contract/envelope.ts'
 import { draftToKey, draftToPart, emptyPart, type PartData, type PartField, partInput, withText } from './fields/part-field.ts'
 
@@ -156,7 +157,8 @@ export function parseTimestamp(text: string, timeZone: string, nowMs = Date.now(
   const trimmedText = text.trim()
   if (trimmedText === '') return null
   if (/^\d{1,7}$/.test(trimmedText)) return { timestampMs: Number(trimmedText) * 1_000, note: null }
-  return parseTime(trimmedText, { timeZone, nowMs })
+  // A record may be dated later today on purpose.
+  return parseFrom(trimmedText, { timeZone, nowMs, seeksPast: false })
 }
 
 /** Returns the timestamp in milliseconds, null for an empty text, and undefined for an invalid one. */

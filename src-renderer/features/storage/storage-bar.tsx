@@ -1,6 +1,6 @@
 import { useState, type SyntheticEvent } from 'react'
 import * as z from 'zod/mini'
-import { parseTime } from '../../../src-main/shared/time/parse-time.ts'
+import { parseFrom } from '../../../src-main/shared/time/pasted-time.ts'
 import type { PartitionStorage, SeekTarget } from '../../../src-main/contract/views/storage.ts'
 import { parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
@@ -115,6 +115,6 @@ function parseOffsetInput(text: string): ParsedTarget {
 }
 
 function parseTimeInput(text: string, timeZone: string): ParsedTarget {
-  const parsed = parseTime(text, { timeZone, nowMs: Date.now() })
+  const parsed = parseFrom(text, { timeZone, nowMs: Date.now() })
   return 'problem' in parsed ? { problem: parsed.problem } : { timestampMs: parsed.timestampMs }
 }

@@ -100,6 +100,10 @@ it.each([
   expect({ target, notes }).toEqual({ target: selection.start, notes: expectedNotes })
 })
 
+it('rejects a range as the target of a reset, instead of dropping its end', async () => {
+  await expect(runTool('reset_group_offsets', { to: 'yesterday 09:00-10:00' })).rejects.toThrow('this is a range')
+})
+
 it.each([[['a,b']], [['a, b']], [['a', 'b']]])('reads the topics %j alike everywhere', async topics => {
   const names = ['a', 'b']
   for (const args of [topics, topics.flatMap(it => ['--topic', it])]) {

@@ -1,7 +1,7 @@
 // Parses where the user wants to reset a group's offsets to. The user picks a kind, such as `time` or `shift`, and types its value.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { parseDurationMs } from '../../../../src-main/shared/text/amounts.ts'
-import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
+import { parseFrom } from '../../../../src-main/shared/time/pasted-time.ts'
 import { parseBigInteger, parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { texts } from './texts.ts'
@@ -81,7 +81,7 @@ function parseDurationTarget(input: string, { nowMs, timeZone }: TargetContext):
 }
 
 function parseTimeTarget(kind: 'time' | 'committed-at', input: string, context: TargetContext): ParsedTarget {
-  const parsed = parseTime(input, context)
+  const parsed = parseFrom(input, context)
   if ('problem' in parsed) return toError(`${parsed.problem.charAt(0).toUpperCase()}${parsed.problem.slice(1)}.`)
   const { timestampMs, note } = parsed
   const localTime = `${formatTime(timestampMs, context.timeZone)} ${context.timeZone}`

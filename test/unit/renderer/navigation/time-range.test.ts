@@ -91,7 +91,7 @@ it.each([
   ['14:00', '', { fromMs: at('14:00'), toMs: null }],
   ['[2026-11-20 14:03:00,000] ERROR failed', '14:05', { fromMs: at('14:03'), toMs: at('14:05') }],
   ['', '14:00', { problem: 'Enter a start' }],
-  ['16:00', '', { problem: 'The start is in the future' }],
+  ['today 16:00', '', { problem: 'The start is in the future' }],
   ['14:00', '13:00', { problem: 'The end is before the start' }],
 ])('parses the range from “%s” until “%s”', (from, until, expected) => {
   expect(parseChartRange({ from, until }, 'Europe/Berlin', at('15:00'))).toEqual(expected)
