@@ -1,0 +1,108 @@
+// Finds the topics, partitions and offsets that a text mentions, each by itself. `find-positions.ts` combines them.
+
+/** The partition count of each of the cluster's topics. */
+export type PartitionCounts = ReadonlyMap<string, number>
+
+/** `from` and `to` are indexes in the text. */
+export interface Span {
+  readonly from: number
+  readonly to: number
+}
+
+export interface TopicToken extends Span {
+  /** The cluster may have no such topic, if the text clearly calls it one. */
+  readonly topic: string
+  /** Whether it is the value of a field, as in `topic=orders`. */
+  readonly isField: boolean
+}
+
+export interface PartitionToken extends Span {
+  readonly partition: number
+  /** Set for a number that directly follows a topic, as in `orders-3`, along with the text between them. */
+  readonly attached?: { readonly topic: string; readonly separator: string }
+  readonly isLabelled: boolean
+}
+
+export interface OffsetToken extends Span {
+  readonly offset: number
+  /** `o=5` and a URL's `offset=5` mean many things, so they count only beside a partition. */
+  readonly needsPartition: boolean
+}
+
+/** A whole number, and not the start of a version, date, clock or range. */
+export const offsetPattern = String.raw`(\d{1,3}(?:,\d{3}){1,4}|\d{1,15})[Ln]?(?!\w|[.:/-]\d|\.\.\d|,\d+(?![\d:]))`
+export const parseOffsetDigits = (digits = ''): number => Number(digits.replaceAll(',', ''))
+
+const labelEnd = '[ "\'`=:：>#([{]{1,6}'
+/** Also in other languages, and with a missing letter. */
+const partitionWord = String.raw`(?:parti(?:[tz]|[cç]i?[oóã])\p{L}{0,4}(?:[._]id)?|分区|(?<![\p{L}\d])(?:part|p))`
+const partitionLabel = new RegExp(String.raw`${partitionWord}${labelEnd}(\d{1,7})(?!\w|[.,]\d)`, 'giu')
+const endsWithPartitionLabel = new RegExp(`${partitionWord}${labelEnd}$`, 'iu')
+/** These offsets are not those of the record that the text is about. */
+const otherOffset = String.raw`(?<!(?:\b|_)(?:log[ ._-]?start|(?:log)?end|stop(?:ping)?|last|until|next|max|byte|char|utc|zone)[ ._-]?)`
+const offsetLabel = new RegExp(
+  String.raw`${otherOffset}(offset|偏移量?|(?<![\p{L}\d])(?:off|o))${labelEnd}${offsetPattern}`,
+  'giu',
+)
+const topicLabel = new RegExp(String.raw`(?:topic(?:[._]?name)?|主题|(?<![a-z\d])t(?==)|(?<= )-t|(?<=\d )of)(${labelEnd})$`, 'i')
+
+const partitionAfterTopic = /^(-|[/:]| ?\[{1,2}|":\{ ?"| )(\d{1,7})(?!\w|\.\d)\]{0,2}/
+/** What shows that an unknown word is a topic: `invoices-3@412`, or `invoices [3] at offset 412`. */
+const positionAfterWord = /^(?:[-/:]| ?\[{1,2})\d{1,7}\]{0,2}(?: ?@ ?\d|[,:]? (?:(?:at|on|with|@) )?offset\b)/i
+const lookaroundChars = 40
+
+/** Returns the topics, and the partitions that directly follow one. */
+export function findTopicTokens(text: string, topics: PartitionCounts): { topics: TopicToken[]; partitions: PartitionToken[] } {
+  const found = { topics: [] as TopicToken[], partitions: [] as PartitionToken[] }
+  for (const { 0: word, index: from } of text.matchAll(/\w(?:[\w.-]*\w)?/g)) {
+    const before = text.slice(Math.max(0, from - lookaroundChars), from)
+    const readAfter = (name: string) => text.slice(from + name.length, from + name.length + lookaroundChars)
+    const labelSeparator = topicLabel.exec(before)?.[1]
+    const topic = chooseTopic(word, topics, readAfter) ?? chooseUnknownTopic(word, before, readAfter)
+    if (topic === undefined) continue
+    const to = from + topic.length
+    if (topics.has(topic) || labelSeparator !== undefined)
+      found.topics.push({ topic, from, to, isField: labelSeparator !== undefined && labelSeparator !== ' ' })
+    const [match, separator = '', digits] = partitionAfterTopic.exec(readAfter(topic)) ?? []
+    if (match === undefined) continue
+    const isLabelled = endsWithPartitionLabel.test(before)
+    found.partitions.push({ partition: Number(digits), from, to: to + match.length, attached: { topic, separator }, isLabelled })
+  }
+  return found
+}
+
+const withoutNumber = (word: string): string => word.replace(/-\d{1,15}$/, '')
+
+/**
+ * A word is a topic, perhaps followed by `-PARTITION` and `-OFFSET`. The longest name wins, except that `orders-1 @ 412` is how
+ * positions are printed: it means partition 1 of `orders`, even if there is a topic `orders-1`.
+ */
+function chooseTopic(word: string, topics: PartitionCounts, readAfter: (name: string) => string): string | undefined {
+  const shorter = withoutNumber(word)
+  const isPartition = shorter !== word && Number(word.slice(shorter.length + 1)) < (topics.get(shorter) ?? 0)
+  if (isPartition && /^(?: ?@| at offset|=)/.test(readAfter(word))) return shorter
+  return [word, shorter, withoutNumber(shorter)].find(name => topics.has(name))
+}
+
+function chooseUnknownTopic(word: string, before: string, readAfter: (name: string) => string): string | undefined {
+  if (!/[a-z]/i.test(word) || /^(?:parti|offset|topic)\w*(?:-\d+)?$/i.test(word)) return undefined
+  const name = withoutNumber(word)
+  if (name !== word && endsWithPartitionLabel.test(before)) return name
+  return [name, word].find(it => positionAfterWord.test(readAfter(it))) ?? (topicLabel.test(before) ? word : undefined)
+}
+
+export const findLabelledPartitions = (text: string): PartitionToken[] =>
+  Array.from(text.matchAll(partitionLabel), ({ 0: match, 1: digits, index }) => ({
+    partition: Number(digits),
+    from: index,
+    to: index + match.length,
+    isLabelled: true,
+  }))
+
+export const findLabelledOffsets = (text: string): OffsetToken[] =>
+  Array.from(text.matchAll(offsetLabel), ({ 0: match, 1: label = '', 2: digits, index }) => ({
+    offset: parseOffsetDigits(digits),
+    from: index,
+    to: index + match.length,
+    needsPartition: /^(?:off|o)$/i.test(label) || /[?&]/.test(text.charAt(index - 1)),
+  }))

@@ -1,0 +1,123 @@
+import * as fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { formatSeekPosition, parseSeekTarget } from '../../../src-main/shared/seek/seek-target.ts'
+import { positionName } from '../../../src-renderer/common/topics/partition-name.ts'
+
+const topics = new Map(Object.entries({ carts: 6, 'carts-1': 2, 'carts.dlt': 6, 'stock-2026': 4, stock: 3, single: 1 }))
+const nowMs = Date.parse('2027-03-10T12:00:00Z')
+const parse = (text: string, defaultTopic?: string) => parseSeekTarget(text, { topics, defaultTopic, timeZone: 'UTC', nowMs })
+const listPositions = (text: string, defaultTopic?: string) =>
+  parse(text, defaultTopic).positions.map(formatSeekPosition).join(', ')
+
+it.each([
+  ['carts-3@412', 'carts-3 @ 412'],
+  ['stock-2026 [[2]] @1,204', 'stock-2026-2 @ 1204'],
+  ['stock-2026@7', 'stock-2026 @ 7'],
+  ['single @ 7', 'single-0 @ 7'],
+  ['carts-1@7', 'carts-1 @ 7'],
+  ['topic=carts-1 partition=0 offset=7', 'carts-1-0 @ 7'],
+  ['2027-03-08 10:15:07 ERROR cannot read partition carts.dlt-2 at offset 9.', 'carts.dlt-2 @ 9'],
+  ['[clientId=carts-2, groupId=carts] Seeking to offset 9 for partition stock-1', 'stock-1 @ 9'],
+  ['groupId=carts, partition=1, topic=stock, offset=9', 'stock-1 @ 9'],
+  ['topic: carts\n\tpartition : 3\n\tepoch:2 offset    : 9', 'carts-3 @ 9'],
+  [String.raw`{"msg":"{\"topic\":\"carts\",\"partition\":3,\"offset\":\"9\"}"}`, 'carts-3 @ 9'],
+  ['\u001B[32mtopic\u001B[0m=carts \u001B[32mpartition\u001B[0m=3 \u001B[32moffset\u001B[0m=9', 'carts-3 @ 9'],
+  ['enviado a carts [partição 4] offset 9', 'carts-4 @ 9'],
+  ['kcat -C -t carts -p 1 -o 9', 'carts-1 @ 9'],
+  ['https://ui.example/topics/carts?offset=9&partition=1', 'carts-1 @ 9'],
+  ['partition carts-3, logStartOffset=2, offset=9', 'carts-3 @ 9'],
+  ['partition carts-3 at offset 9\nCaused by: unexpected token at offset 17', 'carts-3 @ 9'],
+  ['carts-3@9 failed in worker-2 offset 17', 'carts-3 @ 9'],
+  ['com.example.Retry-1@1846274 topic=carts partition=3 offset=9', 'carts-3 @ 9'],
+  ['{carts-0=Meta{offset=18, note=some longer text}, carts-2=Meta{offset=44}}', 'carts-0 @ 18, carts-2 @ 44'],
+  ['carts-3@9,carts-3@10,carts-3@9', 'carts-3 @ 9, carts-3 @ 10'],
+  ['{"stock":{"2":18,"0":17}}', 'stock-2 @ 18, stock-0 @ 17'],
+  ['carts/3/9 and stock:1:2 and stock-2026-3-4', 'carts-3 @ 9, stock-1 @ 2, stock-2026-3 @ 4'],
+  ['billing   carts   3   6280   7484   1204', 'carts-3 @ 6280'],
+  ['carts 0:5, 1:7', 'carts-0 @ 5, carts-1 @ 7'],
+])('finds the records in %j, whichever topic is open', (text, positions) => {
+  expect(parse(text)).toMatchObject({ time: undefined, problems: [] })
+  expect([listPositions(text), listPositions(text, 'single')]).toEqual([positions, positions])
+})
+
+it.each([
+  ['3:412', 'carts-3 @ 412'],
+  ['0:5, 1:7', 'carts-0 @ 5, carts-1 @ 7'],
+  ['delivered to partition 5 (offset 501)', 'carts-5 @ 501'],
+  ['offset 9', 'carts @ 9'],
+])('reads %j in the open topic', (text, positions) => {
+  expect(listPositions(text, 'carts')).toBe(positions)
+  expect(parse(text)).toMatchObject({ positions: [], problems: expect.arrayContaining([expect.stringContaining('no topic')]) })
+})
+
+it.each([
+  'invoices-3@412',
+  'topic=invoices partition=3 offset=412',
+  'groupId=carts: wrote to topic invoices partition 3 offset 412',
+  'invoices [3] at offset 412',
+  'offset 412 of partition 3 of invoices',
+  'error for partition invoices-3 at offset 412',
+  'Seeking to offset 412 for partition invoices-3',
+  'invoices@412',
+  'invoices:3:412',
+])('never replaces the unknown topic of %j with the open one', text => {
+  expect(listPositions(text, 'carts')).toBe('')
+})
+
+it('names an unknown topic, and a partition that does not exist', () => {
+  expect(parse('topic=invoices partition=3 offset=4', 'carts').problems).toEqual(['this cluster has no topic invoices'])
+  expect(parse('moved carts-1@2 to invoices-0@3')).toMatchObject({
+    positions: [{ offset: 2 }],
+    problems: [expect.stringContaining('invoices')],
+  })
+  expect(parse('stock-7@4').problems).toEqual(['stock has only 3 partitions, so there is no partition 7'])
+})
+
+it.each([
+  'carts-1@example.com',
+  'carts-2@1.4.0',
+  'ORD-100500',
+  'GET /api/carts?limit=20&offset=40',
+  'assigned [carts-0, carts-2]',
+  'fetched carts-3 500 records',
+  'carts-3 @ 1,2',
+  '3:05',
+])('finds no record in %j', text => expect(listPositions(text, 'carts')).toBe(''))
+
+it('reads 3:39 both ways, unless the partition does not exist', () => {
+  const time = { topic: 'carts', fromMs: Date.parse('2027-03-10T03:39:00Z') }
+  expect(parse('3:39', 'carts')).toMatchObject({ positions: [{ partition: 3, offset: 39 }], time, problems: [] })
+  expect(parse('carts 3:39')).toMatchObject({ positions: [{ partition: 3, offset: 39 }], time })
+  expect(parse('10:15', 'carts')).toMatchObject({ positions: [], time: { topic: 'carts' }, problems: [] })
+})
+
+it('reads a range after a topic, and names the cause of an ambiguous date', () => {
+  expect(parse('stock yesterday 09:00 to 10:00', 'carts').time).toMatchObject({
+    topic: 'stock',
+    fromMs: Date.parse('2027-03-09T09:00:00Z'),
+    untilMs: Date.parse('2027-03-09T10:00:00Z'),
+  })
+  expect(parse('03/04/2026 10:15')).toMatchObject({ time: undefined, problems: [expect.stringContaining('could mean')] })
+})
+
+it('finds the record in a long stack trace, and rejects a whole log', () => {
+  const frames = Array.from(
+    { length: 200 },
+    (_, line) => `\tat com.example.carts.Handler$1.run(Handler.java:${line}) ~[app-1.2.jar:1.2]`,
+  )
+  const trace = ['Listener failed', ...frames, 'Caused by: bad value for partition carts-3 at offset 9'].join('\n')
+  expect(listPositions(trace)).toBe('carts-3 @ 9')
+  expect(parse(trace.repeat(100))).toMatchObject({ positions: [], problems: [expect.stringContaining('too long')] })
+})
+
+it('reads back every position that the product prints', () => {
+  const anyPosition = fc
+    .constantFrom(...topics)
+    .chain(([topic, count]) => fc.record({ topic: fc.constant(topic), partition: fc.nat(count - 1), offset: fc.nat(10 ** 9) }))
+  fc.assert(
+    fc.property(anyPosition, fc.constantFrom(formatSeekPosition, positionName), (position, format) => {
+      expect(parse(`stuck at ${format(position)}.`, 'single').positions).toEqual([position])
+    }),
+    { numRuns: 500 },
+  )
+})
