@@ -42,7 +42,7 @@ describe('MCP', () => {
   }
   const optionalArguments: Readonly<Record<string, object>> = {
     read_records: { topic: 'agent' },
-    explain_record: { partition: 0, offset: 0 },
+    explain_record: { topic: 'agent', partition: 0, offset: 0 },
     compare_topics: { link: 'total' },
     produce: { value: 'x' },
     replay_dead_letters: { all: true, to: 'other', force: true, execute: true },

@@ -13,9 +13,11 @@ import { formatPoison } from '../../shared/wording/poison-text.ts'
 import type { ClusterApi } from '../connection/cluster-api.ts'
 import { describeHint } from '../own/records/command-decoding.ts'
 import { parsePlan } from '../own/records/max-download.ts'
+import { assertOnlyAt, resolveSeekTarget } from '../own/records/seek-option.ts'
 import { parseSelection } from '../own/records/selection-options.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { readDeadLetters } from './mcp-dead-letters.ts'
+import { readPositions } from './mcp-positions.ts'
 import {
   adviseNextCall,
   checkDecoders,
@@ -66,6 +68,7 @@ export const readRecords = tool({
       .max(recordsMax, { error: describeLimit })
       .optional()
       .describe(`how many, ${recordsDefault} by default`),
+    at: z.string().optional().describe('an error, a log line or orders-3@412: the records that it names, or else its time'),
     from: z.string().optional().describe('a time: 2026-01-31 08:00, -15m, or earliest'),
     until: untilArgument,
     isolation: isolationArgument.describe(
@@ -102,10 +105,21 @@ export const readRecords = tool({
   },
   effect: 'reads',
   async run(
-    { topic: topicList, topics, topicPattern, deadLetters, count = recordsDefault, whole = false, maxDownload, ...given },
+    { topics, topicPattern, deadLetters, count = recordsDefault, whole = false, maxDownload, at, ...typed },
     cluster,
     onNote,
   ) {
+    if (at !== undefined)
+      assertOnlyAt({ '`topics`': topics, '`topicPattern`': topicPattern, '`from`': typed.from, '`offset`': typed.offset }, '`at`')
+    const target = at === undefined ? undefined : await resolveSeekTarget(cluster, at, typed.topic)
+    if (target !== undefined && 'positions' in target) {
+      const { until, partition, query, key, text, filter } = typed
+      assertOnlyAt({ until, partition, query, key, text, filter, deadLetters }, 'a position in `at`')
+      const charactersMax = whole ? wholeCharactersMax : cutCharactersMax
+      for (const problem of target.problems) onNote(problem)
+      return await readPositions(cluster, target.positions, { given: typed, count, whole, charactersMax })
+    }
+    const { topic: topicList, ...given } = { ...typed, ...(target && { topic: target.time.topic, from: target.time.text }) }
     const { partition, offset, from } = given
     if ([topicList, topics, topicPattern].filter(it => it !== undefined).length !== 1)
       throw new CommandFailure('give exactly one of `topic`, `topics` and `topicPattern`')

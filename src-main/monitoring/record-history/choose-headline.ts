@@ -170,5 +170,5 @@ function explainMissingRecord(evidence: RecordEvidence, events: RecordLogStatus[
   // The offset has a record, but not the one that is meant: that one was written in another leader epoch.
   if (isWithinLog) return `The record at this offset is from leader epoch ${log.leaderEpoch}.`
   if (events.some(it => it.kind === 'produced')) return 'A leader has accepted it, but consumers cannot fetch it yet.'
-  return `The high watermark of ${topic}-${position.partition} is ${formatCount(log.highWatermark)}.`
+  return `This offset has not been written yet: the high watermark of ${topic}-${position.partition} is ${formatCount(log.highWatermark)}.`
 }

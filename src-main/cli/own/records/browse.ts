@@ -3,14 +3,14 @@
 import type { FollowNotes, PrintedOutcome } from '../../../contract/views/browse.ts'
 import { type BrowseJob, runBrowseJob } from './browse-source.ts'
 import type { BrowsedView } from './browse-view.ts'
-import { openClusterApi } from '../../connection/command-api.ts'
+import { type CommandApi, openClusterApi } from '../../connection/command-api.ts'
 import { describeHint, schemaOptions } from './command-decoding.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
-import { UsageFailure } from '../../shell/failure.ts'
-import { flag, text } from '../../shell/options.ts'
+import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
+import { flag, inGroup, text } from '../../shell/options.ts'
 import { adviseOnLimit, maxDownloadOptions, parsePlan } from './max-download.ts'
 import { createScanProgressPrinter, type ScanProgressPrinter } from './scan-progress.ts'
-import { parseSelection, printNotes, scanAdvice, selectionOptions } from './selection-options.ts'
+import { parseSelection, parseTopic, parseTopics, printNotes, scanAdvice, selectionOptions } from './selection-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { assertAppliesToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
 
@@ -21,6 +21,9 @@ const hintStyle = 'flag'
 const options = {
   ...selectionOptions,
   ...topicSetOptions,
+  ...inGroup('range', {
+    at: text('TEXT', 'the records that this text names, such as an error or orders-3@412, or else its time'),
+  }),
   newest: {
     ...selectionOptions.newest,
     help: `the newest matching records, by time; ${newestDefault} without --from or --offsets`,
@@ -42,6 +45,7 @@ export const browse = defineCommand({
   onlyReads: () => true,
   examples: [
     'orders',
+    "--at 'Error deserializing value for partition orders-3 at offset 412'",
     "orders --from -15m --query 'city:Lagos total>100'",
     'orders --from earliest --values | jq .total',
     `payments --key C-1041 --editable | jq '.value.currency = "EUR"' | brokerbench produce payments`,
@@ -52,16 +56,60 @@ export const browse = defineCommand({
   ],
   gapAdvice: scanAdvice,
   async run(context) {
-    const savedView = await openRequestedView(context)
-    const plan = planBrowse(context, savedView)
-    const cluster = await openClusterApi(context)
-    const progress = createScanProgressPrinter(context, {
-      hasFilter: plan.selection.filter !== null,
-      suggestsLimit: typeof plan.target !== 'string' && plan.selection.plan === undefined,
-    })
-    await runBrowseJob(cluster, createJob(context, plan, progress)).finally(() => progress.postpone())
+    if (context.given.at !== undefined) return await browseAt(context, context.given.at)
+    const plan = planBrowse(context, await openRequestedView(context))
+    await printRecords(await openClusterApi(context), context, plan)
   },
 })
+
+/** Resolves with false if there was no record to print. */
+async function printRecords(cluster: CommandApi, context: Context, plan: BrowsePlan): Promise<boolean> {
+  const progress = createScanProgressPrinter(context, {
+    hasFilter: plan.selection.filter !== null,
+    suggestsLimit: typeof plan.target !== 'string' && plan.selection.plan === undefined,
+  })
+  const job = createJob(context, plan, progress)
+  let hasPrinted = false
+  const write: BrowseJob['write'] = data => {
+    hasPrinted ||= data.length > 0
+    return job.write(data)
+  }
+  await runBrowseJob(cluster, { ...job, write }).finally(() => progress.postpone())
+  return hasPrinted
+}
+
+const rangeFlags = ['from', 'offsets', 'view', 'include', 'all-topics'] as const
+/** A time can be combined with these, but a position cannot. */
+const narrowingFlags = ['until', 'newest', 'partition', 'follow', 'query', 'text', 'regex', 'key', 'key-hex', 'filter'] as const
+
+async function browseAt(context: Context, text: string): Promise<void> {
+  const { assertOnlyAt, describeAbsence, resolveSeekTarget } = await import('./seek-option.ts')
+  const { formatSeekPosition } = await import('../../../shared/seek/seek-target.ts')
+  const { given } = context
+  const pickFlags = (names: readonly (keyof typeof given)[]) => Object.fromEntries(names.map(name => [`--${name}`, given[name]]))
+  assertOnlyAt(pickFlags(rangeFlags), '--at')
+  const topic = parseTopics(context).length === 0 ? undefined : parseTopic(context)
+  const cluster = await openClusterApi(context)
+  const target = await resolveSeekTarget(cluster, text, topic)
+  if ('time' in target) {
+    const fromTime = { ...context, rest: [target.time.topic], given: { ...given, topic: [], from: target.time.text } }
+    await printRecords(cluster, fromTime, planBrowse(fromTime, undefined))
+    return
+  }
+  assertOnlyAt(pickFlags(narrowingFlags), 'a position in --at')
+  const failures = [...target.problems]
+  for (const position of target.positions) {
+    const { partition, offset } = position
+    // A line does not name its topic.
+    if (topic === undefined) context.io.printError(`Note: reading ${formatSeekPosition(position)}`)
+    const selection = { topic: [], offsets: String(offset), partition: partition === null ? [] : [String(partition)] }
+    const narrowed = { ...context, rest: [position.topic], given: { ...given, ...selection } }
+    const hasPrinted = await printRecords(cluster, narrowed, planBrowse(narrowed, undefined))
+    if (!hasPrinted) failures.push(await describeAbsence(cluster, position))
+  }
+  const [failure, ...others] = failures
+  if (failure !== undefined) throw new CommandFailure(failure, undefined, others)
+}
 
 function reportNotes({ given, io }: Context, { notes, coverage }: FollowNotes): void {
   for (const note of notes) io.printError(`Note: ${withoutControls(note)}`)

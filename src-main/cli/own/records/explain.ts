@@ -12,11 +12,12 @@ import { widthOf } from '../../shell/columns.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { schemaOptions } from './command-decoding.ts'
-import { createEmptyResult, followIfReadable, parseRecordChoice } from './read-history.ts'
-import { parseTopic, selectionOptions } from './selection-options.ts'
+import { createEmptyResult, followIfReadable, parseExplainedRecord } from './read-history.ts'
+import { parseTopic, parseTopics, selectionOptions } from './selection-options.ts'
 
 const options = {
   topic: selectionOptions.topic,
+  at: text('TEXT', 'the record that this text names, such as an error or orders-3@412'),
   key: text('KEY', 'the newest record with this key; with --offset, the key that the record had'),
   query: text('QUERY', "the newest record that matches this query, such as 'orderId:1042'"),
   partition: typedInteger('NUMBER', 'the partition of the record'),
@@ -33,13 +34,14 @@ export const explain = defineCommand({
   summary: 'Prints what happened to a record, and what each group did with it.',
   options,
   onlyReads: () => true,
-  examples: ['orders --key C-1041', 'orders --partition 0 --offset 5 --downstream'],
+  examples: ['orders --key C-1041', 'orders --partition 0 --offset 5 --downstream', "--at 'orders-3 @ 412'"],
   async run(context) {
     // `given` holds the parsed command-line options.
     const { given, io } = context
-    const topic = parseTopic(context)
-    const record = parseRecordChoice({ ...given, leaderEpoch: given['leader-epoch'] })
-    const cluster = await openClusterApi(context, [topic])
+    const givenTopic = parseTopics(context).length === 0 ? undefined : parseTopic(context)
+    const findRecord = parseExplainedRecord(givenTopic, { ...given, leaderEpoch: given['leader-epoch'] })
+    const cluster = await openClusterApi(context, givenTopic === undefined ? [] : [givenTopic])
+    const { topic, record } = await findRecord(cluster)
     const history = await cluster.call('records.explain', { topic, record, ...(await cluster.chooseDecoders(given)) })
     const followsDownstream = given.downstream || given.link !== undefined
     const downstream = followsDownstream ? await readDownstream(cluster, history, given.link) : undefined
