@@ -21,8 +21,11 @@ const sections: PaletteSection[] = [
   [texts.tabs.open, [{ ...toAction('ORD-1005009 · All topics'), isSearch: true }]],
   [texts.palette.onThisPage, [toAction('ORD-100500')]],
 ]
+const seek = { records: [], time: undefined, problems: [] }
 const listActions = (text: string) =>
-  addRecordSearch(bestFirst(sections, text), ['Manual', [toAction('A guide')]], 'local', text).flatMap(([, actions]) => actions)
+  addRecordSearch(bestFirst(sections, text), ['Manual', [toAction('A guide')]], { connection: 'local', text, seek }).flatMap(
+    ([, actions]) => actions,
+  )
 
 it.each([
   [' ORD-100500 ', 'ORD-100500'],
@@ -44,7 +47,6 @@ it.each([
 it.each([
   ['orders-v1', 'orders-v1-00500'],
   ['money', 'refunds'],
-  ['orders-3 @ 512,404', 'What happened to this record?'],
 ])('leads from %j to %s', (text, label) => expect(listActions(text)[0]?.label).toBe(label))
 
 it.each([

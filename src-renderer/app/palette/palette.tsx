@@ -20,6 +20,7 @@ import {
 import { SendSavedRecordDialog } from './saved-record-actions.tsx'
 import { texts } from '../texts.ts'
 import { useManualActions } from './use-manual-actions.ts'
+import { useSeekActions } from './use-seek-actions.ts'
 import { bestFirst } from './word-match.ts'
 import styles from './palette.module.css'
 import { Name } from '../../widgets/display/name.tsx'
@@ -27,6 +28,8 @@ import { focusMainControl, returnFocus } from '../../widgets/input/focus.ts'
 import { addRecordSearch } from './record-search.ts'
 
 const paletteTexts = texts.palette
+/** A topic's name has at most 249 characters, and may follow an action. */
+const nameCharsMax = 300
 
 /** Opens pages and runs actions by name. */
 export function Palette() {
@@ -97,7 +100,10 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   const [text, setText] = useState('')
   const recentActions = useRecentActions()
   const tabSection = [texts.tabs.open, useTabActions()] as const
-  const sections = usePaletteSections(text)
+  // A pasted error is the name of nothing, and matching its thousands of words would freeze the palette.
+  const isPasted = text.length > nameCharsMax
+  const name = isPasted ? '' : text
+  const sections = usePaletteSections(name)
   const connections = useConnections(state => state.connections)
   const connection = useCurrentConnection()
   // The user may have pasted a link to a page.
@@ -105,15 +111,25 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   // Recent pages are hidden during a search, because the other sections list them too. Tabs then come last, so that among equal
   // matches, Enter does not lead to another cluster.
   const matchingSections: readonly PaletteSection[] =
-    text === '' ? [tabSection, [paletteTexts.recent, recentActions], ...sections] : bestFirst([...sections, tabSection], text)
+    text === ''
+      ? [tabSection, [paletteTexts.recent, recentActions], ...sections]
+      : bestFirst(isPasted ? [] : [...sections, tabSection], name)
   // The manual is not ranked with the rest, so that its late results never change what Enter does.
-  const manualSection = [paletteTexts.manual, useManualActions(text)] as const
+  const manualSection = [paletteTexts.manual, useManualActions(name)] as const
+  const seek = useSeekActions(connection, link === undefined ? text : '')
   const shownSections: readonly PaletteSection[] =
-    link === undefined ? addRecordSearch(matchingSections, manualSection, connection, text) : [[paletteTexts.link, [link]]]
+    link === undefined
+      ? addRecordSearch(matchingSections, manualSection, { connection, text, seek })
+      : [[paletteTexts.link, [link]]]
   const selection = useSelection(findFirstValue(shownSections))
   return (
     <Command shouldFilter={false} label={paletteTexts.label} {...selection}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
+      {seek.problems.length > 0 && (
+        <p role="status" className={`warn ${styles.problem}`}>
+          {paletteTexts.cannotSeek(seek.problems.slice(0, 3).join('; '))}
+        </p>
+      )}
       <Command.List>
         <Command.Empty>{paletteTexts.nothing}</Command.Empty>
         {shownSections.map(([heading, actions]) =>
@@ -129,7 +145,7 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
                   value={toItemValue(heading, action)}
                   onSelect={() => onRun(action)}
                 >
-                  <Name name={action.label} search={heading === paletteTexts.manual ? '' : text} />
+                  <Name name={action.label} search={heading === paletteTexts.manual ? '' : name} />
                   {action.isFavourite === true && <Star size={12} fill="currentColor" className="warn" aria-hidden />}
                   <span className="grow" />
                   <span className={`faint cut ${styles.paletteHint}`}>{action.hint}</span>

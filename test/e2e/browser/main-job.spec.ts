@@ -68,6 +68,17 @@ test('browses a topic, seeks by time, inspects a record, and charts the lag of a
     await expect(inspector(page)).toContainText('2026-01-01 00:02:04.000')
   })
 
+  await test.step('paste an error, and land on its record', async () => {
+    await page.keyboard.press('ControlOrMeta+k')
+    const trace = '\n\tat com.example.Billing.run(Billing.java:12)'.repeat(200)
+    await page.keyboard.insertText(`2026-01-01 00:09:00 ERROR Cannot deserialize partition orders-1 at offset 200.${trace}`)
+    await expect(page.getByRole('option', { selected: true })).toContainText('orders-1 @ 200')
+    await page.keyboard.press('Enter')
+    await expect(inspector(page)).toContainText('"number": 401')
+    await expect(messagesTable(page).getByRole('row', { selected: true })).toContainText('order-401')
+    await expect(messagesTable(page).getByText('order-399')).toBeVisible()
+  })
+
   await test.step('chart the lag', async () => {
     await bench.openGroup(group)
     const chart = page.getByRole('group', { name: 'Lag by partition, in records' })

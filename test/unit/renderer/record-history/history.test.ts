@@ -5,15 +5,6 @@ import { findAbsentOffset } from '../../../../src-renderer/features/messages/rea
 import { isRecordAhead, mayChangeSoon, layOutHistory } from '../../../../src-renderer/common/record-history/history-layout.ts'
 import { texts } from '../../../../src-renderer/common/record-history/texts.ts'
 import { findQueryKey } from '../../../../src-renderer/common/record-history/query-key.ts'
-import { parsePosition } from '../../../../src-renderer/navigation/record-history.ts'
-
-it.each([
-  ['orders-3 @ 512,404', { topic: 'orders', partition: 3, offset: 512_404 }],
-  [' page-views.v-2-10@0 ', { topic: 'page-views.v-2', partition: 10, offset: 0 }],
-  ['orders-3 @ 1,2', undefined],
-  ['orders @ 7', undefined],
-  ['user-1@example.com', undefined],
-])('parses the position %j', (text, position) => expect(parsePosition(text)).toEqual(position))
 
 it.each([
   ['key:C-1', 'C-1'],
