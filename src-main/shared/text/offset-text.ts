@@ -25,7 +25,7 @@ export function parseOffset(text: string): ParseResult {
   const { value: singleOffset, ambiguity: ambiguityMessage } = parseWholeNumber(trimmedText)
   if (ambiguityMessage !== undefined) return { problem: ambiguityMessage }
   if (singleOffset !== undefined) return { choice: { kind: 'offset', offset: singleOffset } }
-  const offsets = trimmedText.split(/[\s;]+/).map(parsePartitionOffset)
+  const offsets = trimmedText.split(/,?[\s;]+|,(?=\d+:)/).map(parsePartitionOffset)
   if (!offsets.every(it => it !== undefined))
     return { problem: 'Enter an offset such as 1,200, or one per partition: 0:1200 3:88412' }
   if (offsets.some(hasEnd) && !offsets.every(hasEnd)) return { problem: 'Enter a range for every partition, or for none' }

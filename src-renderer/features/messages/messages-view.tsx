@@ -2,7 +2,6 @@ import { useCallback, useEffect, useMemo, useRef, useState, useContext } from 'r
 import { ChartBar, Play } from 'lucide-react'
 import { useIsActiveTab } from '../../bridge/active.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
-import { useTopicSummary } from '../../bridge/use-topics.ts'
 import type { ShowStats, StatsTarget } from '../../common/records/stats-target.ts'
 import { FieldActionsContext } from '../../common/field-actions.ts'
 import { copyLink } from '../../navigation/copy-link.ts'
@@ -35,7 +34,7 @@ import toolbar from './toolbar/toolbar.module.css'
 import { TabScopeContext, useTabState } from '../../tab-state/tab-state.ts'
 import { viewToUrlState } from './reading/url-state.ts'
 import { useArrivalFocus, useFocusRows } from './use-focus-rows.ts'
-import { toListName, toListRoute } from './reading/read-context.ts'
+import { toListRoute } from './reading/read-context.ts'
 
 const mostFrequentKeys: StatsTarget = { field: 'key', view: 'top' }
 
@@ -183,14 +182,17 @@ interface ToolbarProps {
 
 function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle }, followDraft, onArrowDown }: ToolbarProps) {
   const { reading, formats } = messages
-  const isSet = 'topics' in page
+  const { connection } = page
+  const topic = 'topics' in page ? undefined : page.topic
   const { partitions } = reading
-  const partitionCount = useTopicSummary(page.connection, toListName(page))?.partitionCount
-  const offsetLimits = useMemo(() => (isSet ? undefined : { partitionCount, partitions }), [isSet, partitionCount, partitions])
+  const offsetSource = useMemo(
+    () => (topic === undefined ? undefined : { connection, topic, partitions }),
+    [connection, topic, partitions],
+  )
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
       <PositionMenu
-        offsetLimits={offsetLimits}
+        offsetSource={offsetSource}
         choice={reading.choice}
         onChoose={reading.choose}
         sorting={reading.sorting}

@@ -79,6 +79,13 @@ test('browses a topic, seeks by time, inspects a record, and charts the lag of a
     await expect(messagesTable(page).getByText('order-399')).toBeVisible()
   })
 
+  await test.step('list the partitions that have an offset', async () => {
+    await bench.startAt('At offset', '0:5..6')
+    await expect.poll(() => readTopKeys(page)).toEqual(['order-10', 'order-12'])
+    await bench.startAt('At offset', '0:5, 1:6')
+    await expect.poll(() => readTopKeys(page)).toEqual(['order-10', 'order-12', 'order-13'])
+  })
+
   await test.step('chart the lag', async () => {
     await bench.openGroup(group)
     const chart = page.getByRole('group', { name: 'Lag by partition, in records' })

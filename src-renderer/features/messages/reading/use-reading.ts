@@ -77,7 +77,7 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
       sorting,
       context,
       change,
-      choose: next => change(next === shownChoice ? {} : { choice: next }),
+      choose: next => change(next === shownChoice ? {} : { choice: next, ...selectNamedPartitions(next) }),
       clear(start) {
         change({ choice: { ...shownChoice, kind: 'live' } })
         changeList(start)
@@ -111,6 +111,12 @@ export function useReading(source: ListSource, { list, changeList }: ListProps):
     changeList,
   ])
 }
+
+/** Offsets for some partitions list only those. */
+const selectNamedPartitions = ({ kind, offset }: StartChoice): Pick<Partial<ReadingChoices>, 'partitions'> =>
+  kind === 'offset' && offset.kind === 'offsets'
+    ? { partitions: offset.offsets.map(it => it.partition).sort((a, b) => a - b) }
+    : {}
 
 function useListContext(source: ListSource, { choice, chosenAtMs, partitions, isolation }: ListState): ListContext {
   const { connection } = source

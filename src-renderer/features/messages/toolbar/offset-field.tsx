@@ -10,26 +10,23 @@ const words = texts.toolbar
 export interface OffsetLimits {
   /** Undefined while it is unknown. */
   readonly partitionCount: number | undefined
-  /** The partitions that are being read. Null means all. */
+  /** The partitions that are being read, to which a range such as `10..19` applies. Null means all. */
   readonly partitions?: readonly number[] | null
   /** For a single position in the topic, which cannot be a range. */
   readonly rejectsRanges?: boolean
 }
 
-/** Also rejects an offset that would have no effect, because its partition is not read. */
 export function parseOffsetWithin(
   text: string,
   { partitionCount, partitions, rejectsRanges }: OffsetLimits,
 ): ReturnType<typeof parseOffset> {
-  const parsed = parseOffset(text)
+  const range = /^\s*([\d,_]+\.\.[\d,_]+)\s*$/.exec(text)?.[1]
+  const readPartitions = partitions ?? Array.from({ length: partitionCount ?? 0 }, (_, partition) => partition)
+  const parsed = parseOffset(range === undefined ? text : readPartitions.map(partition => `${partition}:${range}`).join(' '))
   if ('problem' in parsed || parsed.choice.kind === 'offset') return parsed
   if (rejectsRanges === true && hasEndOffsets(parsed.choice)) return { problem: words.noRanges }
-  for (const { partition } of parsed.choice.offsets) {
-    if (partitionCount !== undefined && partition >= partitionCount)
-      return { problem: texts.view.noSuchPartition(partitionCount) }
-    if (partitions?.includes(partition) === false) return { problem: words.hiddenPartition(partition) }
-  }
-  return parsed
+  const isMissing = partitionCount !== undefined && parsed.choice.offsets.some(it => it.partition >= partitionCount)
+  return isMissing ? { problem: texts.view.noSuchPartition(partitionCount) } : parsed
 }
 
 interface OffsetInputProps {

@@ -5,13 +5,17 @@ import { offsetText } from '../../../../src-main/shared/text/offset-text.ts'
 import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { RangeFields } from '../../../common/time/range-fields.tsx'
 import { toTypedTimes, type TypedTimes } from '../../../common/time/range-text.ts'
+import { positionName } from '../../../common/topics/partition-name.ts'
+import { toInspectorRoute } from '../../../navigation/record-route.ts'
+import { openPage } from '../../../navigation/tabs.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { useNow } from '../../../widgets/display/states.tsx'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
-import { OffsetInput, type OffsetLimits, parseOffsetWithin } from './offset-field.tsx'
+import { OffsetInput } from './offset-field.tsx'
 import { findRelativeTimes } from './relative-times.ts'
 import { parseTimeRange, positionText, type StartChoice } from './start-choice.ts'
+import { type OffsetSource, useTypedOffset } from './use-typed-offset.ts'
 import { texts } from '../texts.ts'
 import menuStyles from '../../../common/time/time.module.css'
 import styles from './toolbar.module.css'
@@ -26,7 +30,7 @@ interface PositionProps {
 
 interface PositionMenuProps extends PositionProps {
   /** Undefined for several topics, which cannot start at an offset. */
-  readonly offsetLimits: OffsetLimits | undefined
+  readonly offsetSource: OffsetSource | undefined
   readonly sorting: Sorting | null
   /** Called with null to return to the default order. */
   readonly onSort: (sorting: null) => void
@@ -35,7 +39,7 @@ interface PositionMenuProps extends PositionProps {
 const presets = ['newest', 'oldest', 'last-15m', 'last-1h', 'last-1d'] as const
 
 /** The menu that chooses where reading and searching start. It is memoized, because its parent renders whenever rows change. */
-export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorting, onSort, offsetLimits }: PositionMenuProps) {
+export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorting, onSort, offsetSource }: PositionMenuProps) {
   const [isOpen, setOpen] = useState(false)
   const startText = positionText(choice, useTimeZone(), useNow(minuteMs))
   const reorderedText = findReorderedText(choice, sorting)
@@ -73,7 +77,7 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
               <RotateCw aria-hidden /> {words.refresh}
             </Button>
           </div>
-          <StartFields choice={choice} onChoose={choose} offsetLimits={offsetLimits} />
+          <StartFields choice={choice} onChoose={choose} onClose={() => setOpen(false)} offsetSource={offsetSource} />
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>
@@ -89,19 +93,26 @@ function findReorderedText({ kind }: StartChoice, sorting: Sorting | null): stri
   return isImpliedOrder ? undefined : words.reordered[kind]
 }
 
+interface StartFieldsProps extends PositionProps, Pick<PositionMenuProps, 'offsetSource'> {
+  readonly onClose: () => void
+}
+
 /** The times and the offset are one form. What the user has typed replaces what was filled in, but they cannot both be typed. */
-function StartFields({ choice, onChoose, offsetLimits }: PositionProps & Pick<PositionMenuProps, 'offsetLimits'>) {
+function StartFields({ choice, onChoose, onClose, offsetSource }: StartFieldsProps) {
   const zone = useTimeZone()
   const currentTimes = formatChosenTimes(choice, zone)
   const currentOffset = choice.kind === 'offset' ? offsetText(choice.offset) : ''
   const [typedOffset, setTypedOffset] = useState(currentOffset)
-  const offset =
-    offsetLimits === undefined || typedOffset.trim() === '' ? undefined : parseOffsetWithin(typedOffset, offsetLimits)
+  const offset = useTypedOffset(offsetSource, typedOffset)
   const apply = (times: TypedTimes) => {
     const hasTypedTime = (['from', 'until'] as const).some(it => times[it].trim() !== '' && times[it] !== currentTimes[it])
     if (offset !== undefined && !hasTypedTime) {
       if ('problem' in offset) return words.badOffset
-      onChoose({ ...choice, kind: 'offset', offset: offset.choice })
+      if ('choice' in offset) onChoose({ ...choice, kind: 'offset', offset: offset.choice })
+      else if (offsetSource !== undefined) {
+        onClose()
+        openPage(toInspectorRoute(offsetSource.connection, offset.record))
+      }
       return null
     }
     if (offset !== undefined && typedOffset !== currentOffset) return words.timeOrOffset
@@ -120,9 +131,14 @@ function StartFields({ choice, onChoose, offsetLimits }: PositionProps & Pick<Po
         onText={setTypedOffset}
         onEnter={submit}
       />
+      {offset !== undefined && 'record' in offset && (
+        <span className={menuStyles.understood} role="status">
+          {words.opensRecord(positionName(offset.record))}
+        </span>
+      )}
     </>
   )
-  return <RangeFields current={currentTimes} onApply={apply} renderMore={offsetLimits && renderOffset} />
+  return <RangeFields current={currentTimes} onApply={apply} renderMore={offsetSource && renderOffset} />
 }
 
 /** A choice such as `newest` still holds the times of an earlier choice. They are only shown if the current kind uses them. */
