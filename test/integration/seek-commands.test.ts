@@ -69,7 +69,8 @@ it.each([
   [['--at', 'orders-0@5'], /orders-0 @ 5: .*not been written/],
   [['--at', 'refunds-1@0'], /refunds-1 @ 0: Deleted/],
   [['--at', error, '--query', 'x'], 'not both'],
-  [['--at', 'hello'], 'no position or time'],
+  [['--at', 'hello'], 'found no position'],
+  [['--at', 'refunds are late: partition 0, offset 1'], 'name one, such as refunds'],
 ])('browse %j prints nothing, and says %s', async (words, message) => {
   const { status, stdout, stderr } = await run('browse', ...words)
   expect(stderr).toMatch(message)

@@ -17,6 +17,8 @@ export interface NamedPosition {
   readonly topic: string | null
   readonly partition: number | null
   readonly offset: number
+  /** A topic whose name is an ordinary word of the text, such as `error` or `events`. It may well mean something else. */
+  readonly possibleTopic?: string
 }
 
 interface Tokens {
@@ -29,9 +31,9 @@ interface Tokens {
 }
 
 /** From the surest to the weakest. The first one that finds a position decides, so that a stack trace's other numbers add none. */
-const rules = [findAfterAtSign, findLabelledPairs, findAfterPartition, findTypedPairs, findLoneOffsets]
+const rules = [findInEachLine, findLabelledPairs, findAfterPartition, findTypedPairs, findLoneOffsets]
 
-/** `topic` is the first of the cluster's topics that the text mentions. */
+/** `topic` is the first name that the text calls a topic. */
 export function findPositions(pasted: string, partitionCounts: PartitionCounts): { positions: NamedPosition[]; topic?: string } {
   const text = normalize(pasted)
   const { topics, partitions } = findTopicTokens(text, partitionCounts)
@@ -46,7 +48,7 @@ export function findPositions(pasted: string, partitionCounts: PartitionCounts):
     const positions = rule(tokens)
     if (positions.length > 0) return { positions }
   }
-  const topic = topics.find(it => partitionCounts.has(it.topic))?.topic
+  const topic = topics.find(it => it.label === 'field' || (it.label === 'words' && partitionCounts.has(it.topic)))?.topic
   return topic === undefined ? { positions: [] } : { positions: [], topic }
 }
 
@@ -56,7 +58,7 @@ const normalize = (text: string): string =>
     .replaceAll(/\p{Cc}\[[\d;]*m/gu, '')
     .replaceAll(/%([2-7][\dA-F])/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
     .replaceAll(/\\{1,8}"/g, '"')
-    .replaceAll(/(?:\s|\\[nrt])+/g, ' ')
+    .replaceAll(/(?:\s|\\[nrt])+/g, space => (space.includes('\n') ? '\n' : ' '))
     .trim()
 
 /** Matches a sticky pattern at an index. */
@@ -65,21 +67,35 @@ function matchAt(pattern: RegExp, text: string, index: number): RegExpExecArray 
   return pattern.exec(text)
 }
 
+/** Each line of a log is about its own records. Only its topic may be on another line. */
+function findInEachLine(tokens: Tokens): NamedPosition[] {
+  const chosen = new Set(choosePartitions(tokens))
+  return [...tokens.text.matchAll(/.+/g)].flatMap(({ 0: line, index }) => {
+    const isInLine = ({ from }: Span) => from >= index && from < index + line.length
+    const partitions = tokens.partitions.filter(isInLine)
+    if (partitions.length === 0) return []
+    const topics = tokens.topics.some(it => isInLine(it) && it.label !== 'none') ? tokens.topics.filter(isInLine) : tokens.topics
+    const lineTokens = { ...tokens, topics, partitions, offsets: tokens.offsets.filter(isInLine) }
+    const afterAtSign = findAfterAtSign(lineTokens)
+    const labelled = findLabelledPairs({ ...lineTokens, partitions: partitions.filter(it => chosen.has(it)) })
+    // Java prints any object as `Name-1@1846274`, so an unknown topic is weak evidence.
+    const isKnown = ({ topic }: NamedPosition) => topic === null || tokens.partitionCounts.has(topic)
+    return afterAtSign.some(isKnown) || labelled.length === 0 ? afterAtSign : labelled
+  })
+}
+
 const atSignOffset = new RegExp(` ?@ ?${offsetPattern}`, 'y')
 
-/** `orders-3@412` or `orders [3] @ 412`. Unknown topics come last, because Java prints any object as `Name-1@1846274`. */
-function findAfterAtSign(tokens: Tokens): NamedPosition[] {
-  const positions = tokens.partitions.flatMap(token => {
+/** `orders-3@412` or `orders [3] @ 412`. */
+const findAfterAtSign = (tokens: Tokens): NamedPosition[] =>
+  tokens.partitions.flatMap(token => {
     const match = matchAt(atSignOffset, tokens.text, token.to)
     return match === null ? [] : [toPosition(token, parseOffsetDigits(match[1]), tokens)]
   })
-  const isKnown = ({ topic }: NamedPosition) => topic === null || tokens.partitionCounts.has(topic)
-  return positions.some(isKnown) || findLabelledPairs(tokens).length === 0 ? positions : []
-}
 
 /** `partition=3 offset=412` or `offset 412 of orders-3`, in any order and with any text between them. */
 function findLabelledPairs(tokens: Tokens): NamedPosition[] {
-  const { offsets } = tokens
+  const offsets = tokens.offsets.every(it => it.isQualified) ? tokens.offsets : tokens.offsets.filter(it => !it.isQualified)
   const partitions = choosePartitions(tokens)
   if (partitions.length === 0 || offsets.length === 0) return []
   if (partitions.length > offsets.length) return offsets.map(it => toPosition(findNearest(partitions, it), it.offset, tokens))
@@ -112,11 +128,15 @@ const separatedOffset = new RegExp(String.raw`([-/: ]|[)"]?(?:=|: ?)| ?\| ?)${of
 function findAfterPartition(tokens: Tokens): NamedPosition[] {
   return tokens.partitions.flatMap(token => {
     const [match, separator = '', digits] = matchAt(separatedOffset, tokens.text, token.to) ?? []
-    if (match === undefined || !(separator === token.attached?.separator || /[=:|]/.test(separator))) return []
+    if (match === undefined) return []
+    const to = token.to + match.length
+    // Elsewhere, a number after a colon may be anything: `Expiring 12 record(s) for orders-3:120001 ms has passed`.
+    const isEntry = /[,}\]]/.test(tokens.text.charAt(to)) || (token.from === 0 && to === tokens.text.length)
+    if (separator !== token.attached?.separator && !(isEntry && /[=:|]/.test(separator))) return []
     const first = toPosition(token, parseOffsetDigits(digits), tokens)
     const exists = token.partition < (tokens.partitionCounts.get(first.topic ?? '') ?? 0)
     // Such a form is too weak to report a missing topic or partition.
-    return exists ? [first, ...readPairs(tokens.text, token.to + match.length, first.topic).positions] : []
+    return exists ? [first, ...readPairs(tokens.text, to, first.topic).positions] : []
   })
 }
 
@@ -134,32 +154,56 @@ function readPairs(text: string, from: number, topic: string | null): { position
   return { positions, to }
 }
 
+/** A word and nothing else before a typed position is its topic, whether or not the cluster has it. */
+const typedTopic = /^([a-z_][\w.-]*)(?: (?=\d+:\d|offset \d+$)|[:/](?=\d+[:/]\d+$)|(?= ?@ ?\d+$))/
+
 /** `3:412` or `0:5, 1:7`, if that is the whole text. */
 function findTypedPairs({ text }: Tokens): NamedPosition[] {
-  const { positions, to } = readPairs(text, 0, null)
-  return to === text.length ? positions : []
+  const [prefix = '', topic = null] = typedTopic.exec(text) ?? []
+  const pairs = text.slice(prefix.length).replace('/', ':')
+  const { positions, to } = readPairs(pairs, 0, topic)
+  // After a word, as in `yesterday 10:15`, a clock is far more likely.
+  return to === pairs.length && !(topic !== null && /^\d\d?:\d\d$/.test(pairs)) ? positions : []
 }
 
 /** `orders@412` or `offset 412`. */
-function findLoneOffsets({ text, topics, offsets }: Tokens): NamedPosition[] {
-  const attached = topics.flatMap(({ topic, to }) => {
+function findLoneOffsets(tokens: Tokens): NamedPosition[] {
+  const { text, topics, offsets } = tokens
+  const typed = typedTopic.exec(text)?.[1]
+  const named = typed === undefined ? topics : [{ topic: typed, from: 0, to: typed.length, label: 'field' } as const]
+  const attached = named.flatMap(({ topic, to }) => {
     const match = matchAt(atSignOffset, text, to)
     return match === null ? [] : [{ topic, partition: null, offset: parseOffsetDigits(match[1]) }]
   })
   const labelled = offsets.filter(it => !it.needsPartition)
-  return [...attached, ...labelled.map(it => ({ topic: chooseTopic(topics, it), partition: null, offset: it.offset }))]
+  return [
+    ...attached,
+    ...labelled.map(it => ({ ...chooseTopic(it, { ...tokens, topics: named }), partition: null, offset: it.offset })),
+  ]
 }
 
-const toPosition = (token: PartitionToken, offset: number, { topics }: Tokens): NamedPosition => ({
-  topic: token.attached?.topic ?? chooseTopic(topics, token),
+const toPosition = (token: PartitionToken, offset: number, tokens: Tokens): NamedPosition => ({
+  ...(token.attached === undefined ? chooseTopic(token, tokens) : { topic: token.attached.topic }),
   partition: token.partition,
   offset,
 })
 
-/** A group or a logger may be named like a topic, so a field such as `topic=orders` wins over any other mention. */
-function chooseTopic(topics: readonly TopicToken[], token: Span): string | null {
-  const candidates = topics.some(it => it.isField) ? topics.filter(it => it.isField) : topics
-  return candidates.length === 0 ? null : findNearest(candidates, token).topic
+function chooseTopic(token: Span, { text, topics, partitions, offsets }: Tokens): Pick<NamedPosition, 'topic' | 'possibleTopic'> {
+  const adjacent = topics.findLast(it => it.to <= token.from)
+  if (adjacent !== undefined && /^['"]? [([]?$/.test(text.slice(adjacent.to, token.from))) return { topic: adjacent.topic }
+  const kinds: ((topic: TopicToken) => boolean)[] = [
+    it => it.label === 'field',
+    it => it.label === 'words',
+    it => !/^[a-z]+$/i.test(it.topic),
+  ]
+  const candidates = kinds.map(isOfKind => topics.filter(isOfKind)).find(found => found.length > 0)
+  if (candidates === undefined)
+    return topics.length === 0 ? { topic: null } : { topic: null, possibleTopic: findNearest(topics, token).topic }
+  // In a list of records, every topic is on the same side of its position as the first one, however far away.
+  const firstFrom = Math.min(token.from, partitions[0]?.from ?? token.from, offsets[0]?.from ?? token.from)
+  const isTopicFirst = candidates.some(it => it.from <= firstFrom)
+  const onThatSide = isTopicFirst ? candidates.findLast(it => it.from <= token.from) : candidates.find(it => it.from > token.from)
+  return { topic: (onThatSide ?? findNearest(candidates, token)).topic }
 }
 
 function findNearest<Token extends Span>(tokens: readonly Token[], { from, to }: Span): Token {

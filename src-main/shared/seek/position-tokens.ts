@@ -12,8 +12,8 @@ export interface Span {
 export interface TopicToken extends Span {
   /** The cluster may have no such topic, if the text clearly calls it one. */
   readonly topic: string
-  /** Whether it is the value of a field, as in `topic=orders`. */
-  readonly isField: boolean
+  /** What calls it a topic: a field such as `topic=orders`, words such as `to topic orders`, or nothing. */
+  readonly label: 'field' | 'words' | 'none'
 }
 
 export interface PartitionToken extends Span {
@@ -27,15 +27,17 @@ export interface OffsetToken extends Span {
   readonly offset: number
   /** `o=5` and a URL's `offset=5` mean many things, so they count only beside a partition. */
   readonly needsPartition: boolean
+  /** `committed_offset` or `baseOffset`, which counts only if there is no other offset. */
+  readonly isQualified: boolean
 }
 
 /** A whole number, and not the start of a version, date, clock or range. */
 export const offsetPattern = String.raw`(\d{1,3}(?:,\d{3}){1,4}|\d{1,15})[Ln]?(?!\w|[.:/-]\d|\.\.\d|,\d+(?![\d:]))`
 export const parseOffsetDigits = (digits = ''): number => Number(digits.replaceAll(',', ''))
 
-const labelEnd = '[ "\'`=:：>#([{]{1,6}'
+const labelEnd = '[\\s"\'`=:：>#([\\]{]{1,6}'
 /** Also in other languages, and with a missing letter. */
-const partitionWord = String.raw`(?:parti(?:[tz]|[cç]i?[oóã])\p{L}{0,4}(?:[._]id)?|分区|(?<![\p{L}\d])(?:part|p))`
+const partitionWord = String.raw`(?:parti(?:[tz]|[cç]i?[oóã])\p{L}{0,4}(?:[._]?id)?|分区|(?<![\p{L}\d])(?:part|p))`
 const partitionLabel = new RegExp(String.raw`${partitionWord}${labelEnd}(\d{1,7})(?!\w|[.,]\d)`, 'giu')
 const endsWithPartitionLabel = new RegExp(`${partitionWord}${labelEnd}$`, 'iu')
 /** These offsets are not those of the record that the text is about. */
@@ -44,12 +46,19 @@ const offsetLabel = new RegExp(
   String.raw`${otherOffset}(offset|偏移量?|(?<![\p{L}\d])(?:off|o))${labelEnd}${offsetPattern}`,
   'giu',
 )
-const topicLabel = new RegExp(String.raw`(?:topic(?:[._]?name)?|主题|(?<![a-z\d])t(?==)|(?<= )-t|(?<=\d )of)(${labelEnd})$`, 'i')
+const qualifier = /(?:committed|base|previous|prev|first|expected)[ ._-]?$/i
+const topicLabel = new RegExp(
+  String.raw`(?:(?:topic|destination)(?:[._]?name)?|主题|(?<![a-z\d])t(?==)|(?<= )-t|(?<=\d )of)(${labelEnd})$|topics?(/)$`,
+  'i',
+)
+/** Groups, clients and hosts are often named like a topic. */
+const otherLabel = new RegExp(String.raw`(?:(?:group|client)(?:[._-]?id)?${labelEnd}|://)$`, 'i')
 
 const partitionAfterTopic = /^(-|[/:]| ?\[{1,2}|":\{ ?"| )(\d{1,7})(?!\w|\.\d)\]{0,2}/
-/** What shows that an unknown word is a topic: `invoices-3@412`, or `invoices [3] at offset 412`. */
-const positionAfterWord = /^(?:[-/:]| ?\[{1,2})\d{1,7}\]{0,2}(?: ?@ ?\d|[,:]? (?:(?:at|on|with|@) )?offset\b)/i
-const lookaroundChars = 40
+/** What shows that an unknown word is a topic: `invoices-3@412`, `invoices-3 at offset 412`, or `invoices/3 … offset 412`. */
+const positionAfterWord =
+  /^(?:(?:[-/:]| ?\[{1,2})\d{1,7}\]{0,2}(?: ?@ ?\d|[,:]? (?:(?:at|on|with|@) )?offset\b)|(?:\/\d{1,7}| \[\d{1,7}\]) .*offset \d|['"] \(?partition\b)/i
+const lookaroundChars = 60
 
 /** Returns the topics, and the partitions that directly follow one. */
 export function findTopicTokens(text: string, topics: PartitionCounts): { topics: TopicToken[]; partitions: PartitionToken[] } {
@@ -57,12 +66,16 @@ export function findTopicTokens(text: string, topics: PartitionCounts): { topics
   for (const { 0: word, index: from } of text.matchAll(/\w(?:[\w.-]*\w)?/g)) {
     const before = text.slice(Math.max(0, from - lookaroundChars), from)
     const readAfter = (name: string) => text.slice(from + name.length, from + name.length + lookaroundChars)
-    const labelSeparator = topicLabel.exec(before)?.[1]
-    const topic = chooseTopic(word, topics, readAfter) ?? chooseUnknownTopic(word, before, readAfter)
+    if (otherLabel.test(before)) continue
+    const topic = matchKnownTopic(word, topics, readAfter) ?? matchUnknownTopic(word, before, readAfter)
     if (topic === undefined) continue
     const to = from + topic.length
-    if (topics.has(topic) || labelSeparator !== undefined)
-      found.topics.push({ topic, from, to, isField: labelSeparator !== undefined && labelSeparator !== ' ' })
+    const labelSeparator = topicLabel.exec(before)?.slice(1).join('')
+    const label = labelSeparator === undefined ? 'none' : labelSeparator === ' ' ? 'words' : 'field'
+    // A logger prints the name of its thread as `[worker-1]`.
+    if (label === 'none' && before.endsWith('[') && topic !== word && readAfter(word).startsWith('] ')) continue
+    const isQuoted = /^['"] \(?partition/i.test(readAfter(topic))
+    if (topics.has(topic) || label !== 'none' || isQuoted) found.topics.push({ topic, from, to, label })
     const [match, separator = '', digits] = partitionAfterTopic.exec(readAfter(topic)) ?? []
     if (match === undefined) continue
     const isLabelled = endsWithPartitionLabel.test(before)
@@ -77,14 +90,16 @@ const withoutNumber = (word: string): string => word.replace(/-\d{1,15}$/, '')
  * A word is a topic, perhaps followed by `-PARTITION` and `-OFFSET`. The longest name wins, except that `orders-1 @ 412` is how
  * positions are printed: it means partition 1 of `orders`, even if there is a topic `orders-1`.
  */
-function chooseTopic(word: string, topics: PartitionCounts, readAfter: (name: string) => string): string | undefined {
+function matchKnownTopic(word: string, topics: PartitionCounts, readAfter: (name: string) => string): string | undefined {
   const shorter = withoutNumber(word)
   const isPartition = shorter !== word && Number(word.slice(shorter.length + 1)) < (topics.get(shorter) ?? 0)
   if (isPartition && /^(?: ?@| at offset|=)/.test(readAfter(word))) return shorter
-  return [word, shorter, withoutNumber(shorter)].find(name => topics.has(name))
+  // In `orders-5-3 at offset 412`, the last number is the partition of a topic `orders-5`.
+  const names = /^(?: ?@|=|.*offset)/i.test(readAfter(word)) ? [word, shorter] : [word, shorter, withoutNumber(shorter)]
+  return names.find(name => topics.has(name))
 }
 
-function chooseUnknownTopic(word: string, before: string, readAfter: (name: string) => string): string | undefined {
+function matchUnknownTopic(word: string, before: string, readAfter: (name: string) => string): string | undefined {
   if (!/[a-z]/i.test(word) || /^(?:parti|offset|topic)\w*(?:-\d+)?$/i.test(word)) return undefined
   const name = withoutNumber(word)
   if (name !== word && endsWithPartitionLabel.test(before)) return name
@@ -105,4 +120,5 @@ export const findLabelledOffsets = (text: string): OffsetToken[] =>
     from: index,
     to: index + match.length,
     needsPartition: /^(?:off|o)$/i.test(label) || /[?&]/.test(text.charAt(index - 1)),
+    isQualified: qualifier.test(text.slice(Math.max(0, index - lookaroundChars), index)),
   }))

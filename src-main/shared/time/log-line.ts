@@ -48,8 +48,6 @@ const dayAfterClock = new RegExp(
 const trailingWeekday = new RegExp(String.raw`\b${weekdayPattern},? $`, 'i')
 /** `minus 2h` or `+ 5 min`. */
 const trailingAmount = /^ ?(?:plus|minus|[+\-−±]) ?\d+ ?[a-z]+$/i
-/** Logs have seconds. After a clock without them, these continue a phrase: `to 10`, `for 2 hours`, `London time` or `last night`. */
-const phraseAfterClock = /^,? ?(?:(?:to|until|till?|through|and|or|for|[-–—]) ?\d|(?:\S+ ){1,3}time\b|(?:last|this|next) )/i
 const level = new RegExp(`^(?:${levels})$`)
 const meridiem = /^[ap]\.?m\.?$/i
 /** A second date after `to` or a dash, perhaps with a weekday in any language. */
@@ -108,12 +106,10 @@ function findInText(line: string): Found {
   // A single word could be a zone, as in `Tokyo`. After a date without a year, it is syslog's host name.
   const lastWord = /^ ?(?:\(([^()]+)\)|\[([A-Z]\w*)\]| ([^ []\S*))$/.exec(rest)?.slice(1).join('')
   const mayNameZone = lastWord !== undefined && !level.test(lastWord) && !(dayWithoutYear.test(day) && !rest.includes('('))
-  const changesTime =
-    trailingAmount.test(rest) ||
-    (day === '' && dayAfterClock.test(rest)) ||
-    (!/:\d\d:/.test(clock) && phraseAfterClock.test(rest)) ||
-    // No log starts a line with `yesterday`, so every word after it was typed for a reason.
-    (/^(?:today|yesterday)$/i.test(day) && /\w/.test(rest))
+  const changesTime = trailingAmount.test(rest) || (day === '' && dayAfterClock.test(rest))
+  // Logs have seconds, and no `yesterday`. Any other time was typed, and so was every word around it.
+  const isTyped = !/:\d\d:/.test(clock) || /^(?:today|yesterday)$/i.test(day)
+  if (isTyped && /\w/.test(before + rest)) return reject(/\w/.test(before) ? before.slice(-40) : rest.slice(0, 40))
   if (
     changesTime ||
     unappliedStart.test(rest) ||

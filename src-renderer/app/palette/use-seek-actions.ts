@@ -28,18 +28,20 @@ export function useSeekActions(connection: string | null, text: string): SeekAct
   const [nowMs] = useState(Date.now)
   return useMemo(() => {
     if (connection === null || topics === undefined || text.trim() === '') return noActions
-    const { positions, time, problems } = parseSeekTarget(text, { topics, defaultTopic, timeZone, nowMs })
+    const { positions, guesses, time, problems } = parseSeekTarget(text, { topics, defaultTopic, timeZone, nowMs })
     return {
-      records: positions.flatMap(position => listRecordActions(connection, position, topics.get(position.topic) ?? 0)),
+      records: [...positions, ...guesses].flatMap(position =>
+        listPositionActions(connection, position, topics.get(position.topic) ?? 0),
+      ),
       time:
         time && buildTimeAction(connection, time, describeRange({ fromMs: time.fromMs, toMs: time.untilMs }, timeZone, nowMs)),
-      problems,
+      problems: guesses.length > 0 ? [] : problems,
     }
   }, [connection, topics, text, defaultTopic, timeZone, nowMs])
 }
 
 /** An offset without a partition is offered in each. */
-function listRecordActions(connection: string, { topic, partition, offset }: SeekPosition, partitionCount: number): Action[] {
+function listPositionActions(connection: string, { topic, partition, offset }: SeekPosition, partitionCount: number): Action[] {
   const partitions = partition === null ? Array.from({ length: partitionCount }, (_, index) => index) : [partition]
   return partitions.map(number => {
     const position = { topic, partition: number, offset }

@@ -12,7 +12,8 @@ const listPositions = (text: string, defaultTopic?: string) =>
 it.each([
   ['carts-3@412', 'carts-3 @ 412'],
   ['stock-2026 [[2]] @1,204', 'stock-2026-2 @ 1204'],
-  ['stock-2026@7', 'stock-2026 @ 7'],
+  ['stock-2026@7', 'offset 7 of stock-2026'],
+  ['offset 7 of carts-1', 'offset 7 of carts-1'],
   ['single @ 7', 'single-0 @ 7'],
   ['carts-1@7', 'carts-1 @ 7'],
   ['topic=carts-1 partition=0 offset=7', 'carts-1-0 @ 7'],
@@ -34,6 +35,12 @@ it.each([
   ['{"stock":{"2":18,"0":17}}', 'stock-2 @ 18, stock-0 @ 17'],
   ['carts/3/9 and stock:1:2 and stock-2026-3-4', 'carts-3 @ 9, stock-1 @ 2, stock-2026-3 @ 4'],
   ['billing   carts   3   6280   7484   1204', 'carts-3 @ 6280'],
+  ['PartitionId=3 Offset=5 Topic=carts', 'carts-3 @ 5'],
+  ['topic=carts partition=3 committed_offset=400 offset=412', 'carts-3 @ 412'],
+  ['[topic_name] => carts [partition] => 2 [offset] => 640', 'carts-2 @ 640'],
+  ['to topic=carts.dlt, the record of carts partition 3 offset 4', 'carts-3 @ 4'],
+  ['Seeking to offset 77 for partition carts-4\nBackoff exhausted for carts-2@5', 'carts-4 @ 77, carts-2 @ 5'],
+  [`topic=carts key=${'k'.repeat(36)} partition=3 offset=4 topic=stock key=k partition=1 offset=7`, 'carts-3 @ 4, stock-1 @ 7'],
   ['carts 0:5, 1:7', 'carts-0 @ 5, carts-1 @ 7'],
 ])('finds the records in %j, whichever topic is open', (text, positions) => {
   expect(parse(text)).toMatchObject({ time: undefined, problems: [] })
@@ -44,7 +51,9 @@ it.each([
   ['3:412', 'carts-3 @ 412'],
   ['0:5, 1:7', 'carts-0 @ 5, carts-1 @ 7'],
   ['delivered to partition 5 (offset 501)', 'carts-5 @ 501'],
-  ['offset 9', 'carts @ 9'],
+  ['offset 9', 'offset 9 of carts'],
+  ['[stock-1] ERROR failed at partition 3, offset 9', 'carts-3 @ 9'],
+  ['group stock failed at partition 3, offset 9', 'carts-3 @ 9'],
 ])('reads %j in the open topic', (text, positions) => {
   expect(listPositions(text, 'carts')).toBe(positions)
   expect(parse(text)).toMatchObject({ positions: [], problems: expect.arrayContaining([expect.stringContaining('no topic')]) })
@@ -59,9 +68,14 @@ it.each([
   'error for partition invoices-3 at offset 412',
   'Seeking to offset 412 for partition invoices-3',
   'invoices@412',
+  'invoices offset 412',
+  'invoices 3:412',
+  'consumer/invoices/4 abandoned a message at offset 230',
+  "from 'invoices' (partition 3, offset 412)",
+  'error for partition carts-5-3 at offset 412',
   'invoices:3:412',
 ])('never replaces the unknown topic of %j with the open one', text => {
-  expect(listPositions(text, 'carts')).toBe('')
+  expect(parse(text, 'carts')).toMatchObject({ positions: [], problems: [expect.stringMatching(/no topic (invoices|carts-5)$/)] })
 })
 
 it('names an unknown topic, and a partition that does not exist', () => {
@@ -77,12 +91,31 @@ it.each([
   'carts-1@example.com',
   'carts-2@1.4.0',
   'ORD-100500',
+  'Expiring 12 record(s) for carts-3:120001 ms has passed since batch creation',
+  'Connection to node 1 (stock-1:9092) could not be established',
   'GET /api/carts?limit=20&offset=40',
   'assigned [carts-0, carts-2]',
   'fetched carts-3 500 records',
   'carts-3 @ 1,2',
   '3:05',
 ])('finds no record in %j', text => expect(listPositions(text, 'carts')).toBe(''))
+
+it('only suggests a topic whose name is an ordinary word of the text', () => {
+  const text = 'out of stock: cannot process partition=2 offset=9'
+  const guesses = [{ topic: 'stock', partition: 2, offset: 9 }]
+  expect(parse(text)).toMatchObject({ positions: [], guesses })
+  expect(parse(text, 'carts')).toMatchObject({ positions: [{ topic: 'carts' }], guesses })
+})
+
+it.each([
+  'invoices yesterday 14:00',
+  'invoices 2027-03-09 14:00:00',
+  'topic=invoices time=2027-03-09T10:00:00Z',
+  'up to yesterday 14:00',
+  '2027-03-09 14:00 and earlier',
+  'evening yesterday 8:00',
+  '2027-03-09 14:00 New York',
+])('drops no word of %j', text => expect(parse(text, 'carts')).toMatchObject({ positions: [], time: undefined }))
 
 it('reads 3:39 both ways, unless the partition does not exist', () => {
   const time = { topic: 'carts', fromMs: Date.parse('2027-03-10T03:39:00Z') }

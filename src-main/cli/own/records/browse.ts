@@ -100,7 +100,7 @@ async function browseAt(context: Context, text: string): Promise<void> {
   const failures = [...target.problems]
   for (const position of target.positions) {
     const { partition, offset } = position
-    // A line does not name its topic.
+    // The printed lines don't name their topic.
     if (topic === undefined) context.io.printError(`Note: reading ${formatSeekPosition(position)}`)
     const selection = { topic: [], offsets: String(offset), partition: partition === null ? [] : [String(partition)] }
     const narrowed = { ...context, rest: [position.topic], given: { ...given, ...selection } }

@@ -18,8 +18,12 @@ type Target = Pick<SeekTarget, 'positions' | 'problems'> | { readonly time: Seek
 export async function resolveSeekTarget(cluster: ClusterApi, text: string, topic: string | undefined): Promise<Target> {
   const topics = new Map((await cluster.call('topics.metadata', {})).map(it => [it.name, it.partitionCount]))
   const context = { topics, defaultTopic: topic, timeZone: localTimeZone(), nowMs: Date.now() }
-  const { positions, time, problems } = parseSeekTarget(text, context)
+  const { positions, guesses, time, problems, timeProblem } = parseSeekTarget(text, context)
   const [first] = positions
+  if (first === undefined && guesses[0] !== undefined)
+    throw new UsageFailure(
+      withoutControls(`the text does not say which topic it is about: name one, such as ${guesses[0].topic}`),
+    )
   if (first === undefined && problems.length > 0) throw new CommandFailure(withoutControls(problems.join('; ')))
   if (first !== undefined && time !== undefined)
     throw new UsageFailure(
@@ -29,7 +33,8 @@ export async function resolveSeekTarget(cluster: ClusterApi, text: string, topic
   if (topic !== undefined && namedTopics.length > 0 && !namedTopics.includes(topic))
     throw new UsageFailure(withoutControls(`the text is about ${namedTopics[0]}, and not about ${topic}: leave out the topic`))
   if (first !== undefined) return { positions: positions.filter(it => topic === undefined || it.topic === topic), problems }
-  if (time === undefined) throw new UsageFailure('found no position or time in the text: try orders-3@412 or yesterday 14:00')
+  if (time === undefined)
+    throw new UsageFailure(withoutControls(`found no position such as orders-3@412, and no time: ${timeProblem}`))
   if (time.topic === undefined) throw new UsageFailure('the text names a time, but no topic: name a topic')
   return { time: { ...time, topic: time.topic } }
 }
@@ -38,6 +43,7 @@ export async function resolveSeekTarget(cluster: ClusterApi, text: string, topic
 export async function resolveSingleRecord(cluster: ClusterApi, text: string, topic: string | undefined) {
   const target = await resolveSeekTarget(cluster, text, topic)
   if ('time' in target) throw new UsageFailure('the text names a time, but no record: browse from that time to find it')
+  if (target.problems.length > 0) throw new CommandFailure(withoutControls(target.problems.join('; ')))
   const [position, ...others] = target.positions
   if (position === undefined || others.length > 0)
     throw new UsageFailure(
