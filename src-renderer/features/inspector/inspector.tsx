@@ -60,7 +60,9 @@ export function Inspector(props: InspectorProps) {
   const detail = useLastDetail(detailCall.data, detailCall.failure !== undefined)
   const isLoading = detailCall.data === undefined && detailCall.failure === undefined
   const isSlow = useIsSlow(isLoading)
-  const { tab, setTab, resetTab, leaderEpoch } = useInspectorTab(view, record)
+  const { tab: chosenTab, setTab, resetTab, leaderEpoch } = useInspectorTab(view, record)
+  // Only the history can say why an offset has no record.
+  const tab = detailCall.failure?.code === 'NOT_FOUND' ? 'history' : chosenTab
   const { textOptions, toolbarProps } = useViewOptions(record, highlight, onStats)
   const section = useRef<HTMLElement>(null)
   const [isMaximized, setMaximized] = useTabState(maximizedField, view)

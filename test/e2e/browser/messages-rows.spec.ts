@@ -266,7 +266,7 @@ test('follows a key through all topics, and shows what happened to a record', as
   // The same link works again after the inspector was closed.
   for (let time = 0; time < 2; time++) {
     await enterInPalette('ledger-0 @ 512,404')
-    await expect(history).toContainText('Not found.')
+    await expect(history).toContainText('This offset has not been written yet')
     await page.getByRole('button', { name: 'Close the inspector' }).click()
     await expect(history).toBeHidden()
   }
