@@ -26,7 +26,7 @@ it.each([
 })
 
 it.each([
-  ['16:00', undefined, 'not in the past'],
+  ['today 16:00', undefined, 'not in the past'],
   ['earliest', undefined, 'give a duration'],
   ['1h', '13:00', 'ends before it begins'],
 ])('rejects --since %s --until %s', (since, until, message) => {
