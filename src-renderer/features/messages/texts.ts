@@ -27,8 +27,11 @@ export const texts = {
     opensRecord: (position: string) => `Opens ${position}`,
     badOffset: 'Correct the offset above',
     timeOrOffset: 'Enter times or an offset, not both',
-    offsetHint: 'A record, such as 3:412 or a pasted error; offsets, such as 1200 or 0:5, 1:7; or a range, such as 10..19',
-    offsetPlaceholder: '3:412, 1200 or 10..19',
+    offsetsHelp: { placeholder: '1200 or 0:1200 3:88412', title: 'One offset for all partitions, or one for each' },
+    startOffsetHelp: {
+      placeholder: '3:412, 1200 or 10..19',
+      title: 'A record, such as 3:412 or a pasted error; offsets, such as 1200 or 0:5, 1:7; or a range, such as 10..19',
+    },
     pressEnter: 'Press Enter',
     refresh: 'Refresh',
     live: 'Live',

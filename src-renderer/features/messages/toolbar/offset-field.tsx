@@ -30,6 +30,8 @@ export function parseOffsetWithin(
 }
 
 interface OffsetInputProps {
+  /** What the field accepts. */
+  readonly help: { readonly placeholder: string; readonly title: string }
   readonly text: string
   readonly problem: string | undefined
   readonly onText: (text: string) => void
@@ -37,15 +39,14 @@ interface OffsetInputProps {
 }
 
 /** A text field for one offset for all partitions, or one for each. */
-export const OffsetInput = ({ text, problem, onText, onEnter }: OffsetInputProps) => (
+export const OffsetInput = ({ help, text, problem, onText, onEnter }: OffsetInputProps) => (
   <>
     <div className={styles.offsetField}>
       <TextField
         label={words.offset}
         hideLabel
         mono
-        placeholder={words.offsetPlaceholder}
-        title={words.offsetHint}
+        {...help}
         value={text}
         onChange={onText}
         onKeyDown={event => {
@@ -76,6 +77,7 @@ export function OffsetField({ offset, onApply, ...limits }: OffsetFieldProps) {
   return (
     <>
       <OffsetInput
+        help={words.offsetsHelp}
         text={text}
         problem={'problem' in parsed ? parsed.problem : undefined}
         onText={setText}

@@ -126,6 +126,7 @@ function StartFields({ choice, onChoose, onClose, offsetSource }: StartFieldsPro
     <>
       <span className={menuStyles.label}>{words.offset}</span>
       <OffsetInput
+        help={words.startOffsetHelp}
         text={typedOffset}
         problem={offset && 'problem' in offset ? offset.problem : undefined}
         onText={setTypedOffset}
