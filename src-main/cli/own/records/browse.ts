@@ -10,7 +10,7 @@ import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, inGroup, text } from '../../shell/options.ts'
 import { adviseOnLimit, maxDownloadOptions, parsePlan } from './max-download.ts'
 import { createScanProgressPrinter, type ScanProgressPrinter } from './scan-progress.ts'
-import { parseSelection, parseTopic, parseTopics, printNotes, scanAdvice, selectionOptions } from './selection-options.ts'
+import { parseOptionalTopic, parseSelection, printNotes, scanAdvice, selectionOptions } from './selection-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { assertAppliesToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
 
@@ -88,7 +88,7 @@ async function browseAt(context: Context, text: string): Promise<void> {
   const { given } = context
   const pickFlags = (names: readonly (keyof typeof given)[]) => Object.fromEntries(names.map(name => [`--${name}`, given[name]]))
   assertOnlyAt(pickFlags(rangeFlags), '--at')
-  const topic = parseTopics(context).length === 0 ? undefined : parseTopic(context)
+  const topic = parseOptionalTopic(context)
   const cluster = await openClusterApi(context)
   const target = await resolveSeekTarget(cluster, text, topic)
   if ('time' in target) {

@@ -13,7 +13,7 @@ import { defineCommand } from '../../shell/command.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { schemaOptions } from './command-decoding.ts'
 import { createEmptyResult, followIfReadable, parseExplainedRecord } from './read-history.ts'
-import { parseTopic, parseTopics, selectionOptions } from './selection-options.ts'
+import { parseOptionalTopic, selectionOptions } from './selection-options.ts'
 
 const options = {
   topic: selectionOptions.topic,
@@ -38,7 +38,7 @@ export const explain = defineCommand({
   async run(context) {
     // `given` holds the parsed command-line options.
     const { given, io } = context
-    const givenTopic = parseTopics(context).length === 0 ? undefined : parseTopic(context)
+    const givenTopic = parseOptionalTopic(context)
     const findRecord = parseExplainedRecord(givenTopic, { ...given, leaderEpoch: given['leader-epoch'] })
     const cluster = await openClusterApi(context, givenTopic === undefined ? [] : [givenTopic])
     const { topic, record } = await findRecord(cluster)
