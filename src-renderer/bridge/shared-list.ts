@@ -26,6 +26,8 @@ interface ListBuilder<Part, List> {
 interface ListSource<Part, List> {
   readonly open: (connection: string, signal: AbortSignal) => AsyncIterable<Part>
   readonly createBuilder: () => ListBuilder<Part, List>
+  /** Gets the last list when the stream closes. */
+  readonly onClosed?: (connection: string, list: List) => void
 }
 
 /** The stream of one connection, and the components that are listening to it. */
@@ -59,6 +61,7 @@ export class SharedList<Part, List extends ListState> {
         if (watch.listeners.size > 0 || this.#watches.get(connection) !== watch) return
         this.#watches.delete(connection)
         watch.abortController.abort()
+        if (watch.latest !== undefined) this.#source.onClosed?.(connection, watch.latest)
       })
     }
   }

@@ -1,13 +1,26 @@
 import { useMemo } from 'react'
+import type { PartitionCounts } from '../../src-main/shared/seek/position-tokens.ts'
 import { useIsActiveTab } from './active.ts'
 import { bridge } from './bridge.ts'
 import { SharedList, useSharedList } from './shared-list.ts'
 import { topicListBuilder, type WatchedTopics } from './topic-list.ts'
 
+const lastPartitionCounts = new Map<string, PartitionCounts>()
+
 const sharedTopics = new SharedList({
   open: (connection, signal) => bridge.stream('topics.watch', { connection }, signal),
   createBuilder: topicListBuilder,
+  onClosed: (connection, { topics }) => lastPartitionCounts.set(connection, toPartitionCounts(topics)),
 })
+
+export const toPartitionCounts = (topics: WatchedTopics['topics']): PartitionCounts =>
+  new Map(topics.map(it => [it.name, it.partitionCount]))
+
+/** The topics that this window has last seen on a connection. It never connects. */
+export function recallPartitionCounts(connection: string): PartitionCounts | undefined {
+  const topics = sharedTopics.get(connection)?.topics
+  return topics === undefined ? lastPartitionCounts.get(connection) : toPartitionCounts(topics)
+}
 
 /** The topics of a connection, kept up to date. All components share one stream. Undefined before the first response. */
 export const useTopics = (connection: string | null): WatchedTopics | undefined => useTopicList(connection, list => list)

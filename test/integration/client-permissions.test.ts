@@ -80,6 +80,12 @@ async function denied(name: string, type: number, operation: number): Promise<()
   return () => removeAcls(operator, denial)
 }
 
+function runAsApp(...words: string[]) {
+  const settings = Object.entries(asApp()).flatMap(([key, value]) => (/^s(ecurity|asl)/.test(key) ? [`${key}=${value}`] : []))
+  const server = ['--bootstrap-server', `127.0.0.1:${port}`, '--command-config', 'app.properties']
+  return runCli([...words, ...server], '', { readFile: () => Buffer.from(settings.join('\n')) })
+}
+
 const codeOf = (error: KafkaClientError): string => error.code
 
 it.each<[string, ConsumerProperties['group.protocol'] | 'assign', number, number]>([
@@ -192,11 +198,21 @@ it.each([
   ['consumer-groups --delete --group', 'undeletable', group, remove, 'Delete on the group'],
 ])('%s names the missing permission after the error of Kafka’s tool', async (words, name, type, operation, permission) => {
   await denied(name, type, operation)
-  const settings = Object.entries(asApp()).flatMap(([key, value]) => (/^s(ecurity|asl)/.test(key) ? [`${key}=${value}`] : []))
-  const server = ['--bootstrap-server', `127.0.0.1:${port}`, '--command-config', 'app.properties']
-  const { stdout, stderr } = await runCli([...words.split(' '), name, ...server], '', {
-    readFile: () => Buffer.from(settings.join('\n')),
-  })
+  const { stdout, stderr } = await runAsApp(...words.split(' '), name)
   expect(stdout).toBe('')
   expect(stderr).toContain(`authorization failed.\nThis user lacks the permission ${permission} ${name}.\n`)
+})
+
+it('browse --at reads the topics that the user may describe, and says that others may be hidden', async () => {
+  await denied('seek-hidden', topic, all)
+  await denied('seek-visible', topic, describeSettings)
+  const { status, stdout, stderr } = await runAsApp(
+    'browse',
+    '--values',
+    '--at',
+    'seek-hidden-0@0 seek-visible-0@0 seek-visible-0@5',
+  )
+  expect([status, stdout]).toEqual([1, 'one\n'])
+  expect(stderr).toContain(`no topic seek-hidden; checked the topics that this user may describe in 127.0.0.1:${port}`)
+  expect(stderr).toMatch(/seek-visible-0 @ 5: .*not been written/)
 })

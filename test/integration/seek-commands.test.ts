@@ -55,6 +55,14 @@ it.each([
   [['refunds', '--at', 'moved orders-1@4 to refunds-0@2'], ['refunds 0 2']],
   [['--at', 'orders@9'], ['orders 1 9']],
   [
+    ['--at', 'orders-1@3..4'],
+    ['orders 1 3', 'orders 1 4'],
+  ],
+  [
+    ['orders', '--at', '9..10'],
+    ['orders 1 9', 'orders 1 10'],
+  ],
+  [
     ['--at', 'orders 2026-01-01T00:13:00Z'],
     ['orders 1 13', 'orders 1 14'],
   ],
@@ -65,9 +73,10 @@ it.each([
 it.each([
   [['orders', '--at', 'topic=invoices partition=0 offset=1'], 'no topic invoices'],
   [['refunds', '--at', error], 'is about orders'],
-  [['orders', '--at', '1:10'], 'could be a position or a time'],
+  [['orders', '--at', '1:10'], 'write “orders-1 @ 10” or “orders 1:10:00”'],
+  [['--at', 'failed on invoices partition 0 offset 1'], /no topic invoices.*the local cluster.*-c NAME/],
+  [['--at', 'orders-0@7..9'], 'has no records'],
   [['--at', 'orders-0@5'], /orders-0 @ 5: .*not been written/],
-  [['--at', 'refunds-1@0'], /refunds-1 @ 0: Deleted/],
   [['--at', error, '--query', 'x'], 'not both'],
   [['--at', 'hello'], 'found no position'],
   [['--at', 'refunds are late: partition 0, offset 1'], 'name one, such as refunds'],
@@ -75,6 +84,20 @@ it.each([
   const { status, stdout, stderr } = await run('browse', ...words)
   expect(stderr).toMatch(message)
   expect([status === 0, stdout]).toEqual([false, ''])
+})
+
+it('reports a deleted offset once', async () => {
+  const { status, stderr } = await run('browse', '--at', 'refunds-1@0')
+  expect([status, stderr.split('\n').filter(line => /deleted|removed/i.test(line)).length]).toEqual([1, 1])
+})
+
+it.each([
+  [['refunds', '--at', 'orders-1@4 refunds-0@2'], 0, 'also names orders-1 @ 4'],
+  [['refunds', '--at', 'failed on invoices partition 0 offset 2'], 0, /using refunds: .*no topic invoices/],
+  [['--at', 'invoices-1@4 refunds-0@2'], 1, 'no topic invoices'],
+])('browse %j prints a record, ends with %i, and says %s', async (words, status, message) => {
+  const result = await run('browse', ...words, '--values')
+  expect(result).toMatchObject({ status, stdout: 'refunds 0 2\n', stderr: expect.stringMatching(message) })
 })
 
 it('explains the one record that a text names', async () => {
@@ -87,12 +110,17 @@ it('explains the one record that a text names', async () => {
 it('gives an agent the same records', async () => {
   const agent = await startAgent([], env)
   onTestFinished(() => agent.client.close())
-  expect(await agent.call('read_records', { at: 'orders-1@3 orders-0@5 refunds-0@2' })).toMatchObject({
+  const { failure } = await agent.call('read_records', { at: 'orders-1@3 orders-0@5 refunds-0@2 invoices-0@1' })
+  expect(JSON.parse(String(failure))).toMatchObject({
     records: [
       { topic: 'orders', value: 'orders 1 3' },
       { topic: 'refunds', value: 'refunds 0 2' },
     ],
-    warnings: expect.arrayContaining([expect.stringMatching(/orders-0 @ 5: .*not been written/)]),
+    incomplete: [expect.stringContaining('no topic invoices'), expect.stringMatching(/orders-0 @ 5: .*not been written/)],
+  })
+  expect(await agent.call('read_records', { at: 'orders-1@3..9', count: 2 })).toMatchObject({
+    records: [{ offset: 3 }, { offset: 4 }],
+    mayHaveMore: true,
   })
   expect(await agent.call('read_records', { at: 'orders@9' })).toMatchObject({ records: [{ value: 'orders 1 9' }] })
   expect(await agent.call('read_records', { at: 'orders 2026-01-01T00:14:00Z' })).toMatchObject({

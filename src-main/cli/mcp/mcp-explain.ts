@@ -32,7 +32,7 @@ export const explainRecordTool = tool({
   },
   effect: 'reads',
   async run({ topic: topicList, downstream: wantsDownstream, link, ...given }, cluster, onNote) {
-    const { topic, record } = await parseExplainedRecord(topicList && parseTopicArgument(topicList), given)(cluster)
+    const { topic, record } = await parseExplainedRecord(topicList && parseTopicArgument(topicList), given, onNote)(cluster)
     const fullHistory = await cluster.call('records.explain', { topic, record, ...(await checkDecoders(cluster, given)) })
     const { groups, matches, ...history } = fullHistory
     const downstream =

@@ -111,13 +111,12 @@ export const readRecords = tool({
   ) {
     if (at !== undefined)
       assertOnlyAt({ '`topics`': topics, '`topicPattern`': topicPattern, '`from`': typed.from, '`offset`': typed.offset }, '`at`')
-    const target = at === undefined ? undefined : await resolveSeekTarget(cluster, at, typed.topic)
+    const target = at === undefined ? undefined : await resolveSeekTarget(cluster, { text: at, topic: typed.topic, onNote })
     if (target !== undefined && 'positions' in target) {
       const { until, partition, query, key, text, filter } = typed
       assertOnlyAt({ until, partition, query, key, text, filter, deadLetters }, 'a position in `at`')
       const charactersMax = whole ? wholeCharactersMax : cutCharactersMax
-      for (const problem of target.problems) onNote(problem)
-      return await readPositions(cluster, target.positions, { given: typed, count, whole, charactersMax })
+      return await readPositions(cluster, target, { given: typed, count, whole, charactersMax })
     }
     const { topic: topicList, ...given } = { ...typed, ...(target && { topic: target.time.topic, from: target.time.text }) }
     const { partition, offset, from } = given

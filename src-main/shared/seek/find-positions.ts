@@ -4,8 +4,9 @@ import {
   findLabelledPartitions,
   findTopicTokens,
   offsetPattern,
+  type Offsets,
   type OffsetToken,
-  parseOffsetDigits,
+  parseOffsets,
   type PartitionCounts,
   type PartitionToken,
   type Span,
@@ -13,12 +14,13 @@ import {
 } from './position-tokens.ts'
 
 /** The topic and the partition are null if the text does not name them. */
-export interface NamedPosition {
+export interface NamedPosition extends Offsets {
   readonly topic: string | null
   readonly partition: number | null
-  readonly offset: number
   /** A topic whose name is an ordinary word of the text, such as `error` or `events`. It may well mean something else. */
   readonly possibleTopic?: string
+  /** A word that is where a topic would be, but is none of the cluster's, as in `failed on invoices partition 3`. */
+  readonly unclearWord?: string
 }
 
 interface Tokens {
@@ -52,7 +54,7 @@ export function findPositions(pasted: string, partitionCounts: PartitionCounts):
   return topic === undefined ? { positions: [] } : { positions: [], topic }
 }
 
-/** Removes a terminal's colours, the escapes of URLs and JSON strings, and the alignment of columns. */
+/** Removes a terminal's colours, the escapes of URLs and JSON strings, and the alignment of columns. Labels a bare range. */
 const normalize = (text: string): string =>
   text
     .replaceAll(/\p{Cc}\[[\d;]*m/gu, '')
@@ -60,6 +62,7 @@ const normalize = (text: string): string =>
     .replaceAll(/\\{1,8}"/g, '"')
     .replaceAll(/(?:\s|\\[nrt])+/g, space => (space.includes('\n') ? '\n' : ' '))
     .trim()
+    .replace(/(?<=^|^\S+ )(?<!\b(?:offsets? |@ ))(?:offsets )?(?=[\d,]+\.\.[\d,]+$)/, 'offset ')
 
 /** Matches a sticky pattern at an index. */
 function matchAt(pattern: RegExp, text: string, index: number): RegExpExecArray | null {
@@ -90,7 +93,7 @@ const atSignOffset = new RegExp(` ?@ ?${offsetPattern}`, 'y')
 const findAfterAtSign = (tokens: Tokens): NamedPosition[] =>
   tokens.partitions.flatMap(token => {
     const match = matchAt(atSignOffset, tokens.text, token.to)
-    return match === null ? [] : [toPosition(token, parseOffsetDigits(match[1]), tokens)]
+    return match === null ? [] : [toPosition(token, parseOffsets(match[1]), tokens)]
   })
 
 /** `partition=3 offset=412` or `offset 412 of orders-3`, in any order and with any text between them. */
@@ -98,10 +101,10 @@ function findLabelledPairs(tokens: Tokens): NamedPosition[] {
   const offsets = tokens.offsets.every(it => it.isQualified) ? tokens.offsets : tokens.offsets.filter(it => !it.isQualified)
   const partitions = choosePartitions(tokens)
   if (partitions.length === 0 || offsets.length === 0) return []
-  if (partitions.length > offsets.length) return offsets.map(it => toPosition(findNearest(partitions, it), it.offset, tokens))
+  if (partitions.length > offsets.length) return offsets.map(it => toPosition(findNearest(partitions, it), it.offsets, tokens))
   return partitions.map((token, index) => {
-    const { offset } = partitions.length === offsets.length ? (offsets[index] as OffsetToken) : findNearest(offsets, token)
-    return toPosition(token, offset, tokens)
+    const paired = partitions.length === offsets.length ? (offsets[index] as OffsetToken) : findNearest(offsets, token)
+    return toPosition(token, paired.offsets, tokens)
   })
 }
 
@@ -122,9 +125,12 @@ const adjacentCharsMax = 6
 const isDirectlyBefore = (token: Span, offsets: readonly OffsetToken[]): boolean =>
   offsets.some(({ from }) => from >= token.to && from - token.to <= adjacentCharsMax)
 
-const separatedOffset = new RegExp(String.raw`([-/: ]|[)"]?(?:=|: ?)| ?\| ?)${offsetPattern}`, 'y')
+const separatedOffset = new RegExp(String.raw`([-/: ]|[)"]?(?:=|: ?)| ?\| ?|, ?| at (?=[\d.]+(?:[:,\n]|$)))${offsetPattern}`, 'y')
 
-/** `orders:3:412`, `orders/3/412` or `orders 3 412` with the same separator twice, or a map such as `{orders-3=412}`. */
+/**
+ * `orders:3:412`, `orders 3 412` or `(orders,3,412)` with the same separator twice, `orders/3:412` or `orders/3 at 412`, or a map such as
+ * `{orders-3=412}`.
+ */
 function findAfterPartition(tokens: Tokens): NamedPosition[] {
   return tokens.partitions.flatMap(token => {
     const [match, separator = '', digits] = matchAt(separatedOffset, tokens.text, token.to) ?? []
@@ -132,8 +138,13 @@ function findAfterPartition(tokens: Tokens): NamedPosition[] {
     const to = token.to + match.length
     // Elsewhere, a number after a colon may be anything: `Expiring 12 record(s) for orders-3:120001 ms has passed`.
     const isEntry = /[,}\]]/.test(tokens.text.charAt(to)) || (token.from === 0 && to === tokens.text.length)
-    if (separator !== token.attached?.separator && !(isEntry && /[=:|]/.test(separator))) return []
-    const first = toPosition(token, parseOffsetDigits(digits), tokens)
+    const firstSeparator = token.attached?.separator.replace(/^['"]/, '')
+    const isJoined = separator === firstSeparator || (firstSeparator === '/' && /^(?::| at )$/.test(separator))
+    if (!isJoined && !(isEntry && /[=:|]|at/.test(separator))) return []
+    // `/users/3/412` is a path, unless it calls the name a topic.
+    const isPath = tokens.text[token.from - 1] === '/' && tokens.topics.some(it => it.from === token.from && it.label === 'none')
+    if (isPath) return []
+    const first = toPosition(token, parseOffsets(digits), tokens)
     const exists = token.partition < (tokens.partitionCounts.get(first.topic ?? '') ?? 0)
     // Such a form is too weak to report a missing topic or partition.
     return exists ? [first, ...readPairs(tokens.text, to, first.topic).positions] : []
@@ -148,14 +159,14 @@ function readPairs(text: string, from: number, topic: string | null): { position
   const positions: NamedPosition[] = []
   let to = from
   for (let match = matchAt(nextPair, text, to); match !== null; match = matchAt(nextPair, text, to)) {
-    positions.push({ topic, partition: Number(match[1]), offset: parseOffsetDigits(match[2]) })
+    positions.push({ topic, partition: Number(match[1]), ...parseOffsets(match[2]) })
     to += match[0].length
   }
   return { positions, to }
 }
 
 /** A word and nothing else before a typed position is its topic, whether or not the cluster has it. */
-const typedTopic = /^([a-z_][\w.-]*)(?: (?=\d+:\d|offset \d+$)|[:/](?=\d+[:/]\d+$)|(?= ?@ ?\d+$))/
+const typedTopic = /^([a-z_][\w.-]*)(?: (?=\d+:\d|offset [\d.]+$)|[:/](?=\d+[:/][\d.]+$)|(?= ?@ ?[\d.]+$))/
 
 /** `3:412` or `0:5, 1:7`, if that is the whole text. */
 function findTypedPairs({ text }: Tokens): NamedPosition[] {
@@ -173,22 +184,25 @@ function findLoneOffsets(tokens: Tokens): NamedPosition[] {
   const named = typed === undefined ? topics : [{ topic: typed, from: 0, to: typed.length, label: 'field' } as const]
   const attached = named.flatMap(({ topic, to }) => {
     const match = matchAt(atSignOffset, text, to)
-    return match === null ? [] : [{ topic, partition: null, offset: parseOffsetDigits(match[1]) }]
+    return match === null ? [] : [{ topic, partition: null, ...parseOffsets(match[1]) }]
   })
   const labelled = offsets.filter(it => !it.needsPartition)
   return [
     ...attached,
-    ...labelled.map(it => ({ ...chooseTopic(it, { ...tokens, topics: named }), partition: null, offset: it.offset })),
+    ...labelled.map(it => ({ ...chooseTopic(it, { ...tokens, topics: named }), partition: null, ...it.offsets })),
   ]
 }
 
-const toPosition = (token: PartitionToken, offset: number, tokens: Tokens): NamedPosition => ({
+const toPosition = (token: PartitionToken, offsets: Offsets, tokens: Tokens): NamedPosition => ({
   ...(token.attached === undefined ? chooseTopic(token, tokens) : { topic: token.attached.topic }),
   partition: token.partition,
-  offset,
+  ...offsets,
 })
 
-function chooseTopic(token: Span, { text, topics, partitions, offsets }: Tokens): Pick<NamedPosition, 'topic' | 'possibleTopic'> {
+function chooseTopic(
+  token: Span,
+  { text, topics, partitions, offsets }: Tokens,
+): Pick<NamedPosition, 'topic' | 'possibleTopic' | 'unclearWord'> {
   const adjacent = topics.findLast(it => it.to <= token.from)
   if (adjacent !== undefined && /^['"]? [([]?$/.test(text.slice(adjacent.to, token.from))) return { topic: adjacent.topic }
   const kinds: ((topic: TopicToken) => boolean)[] = [
@@ -197,14 +211,30 @@ function chooseTopic(token: Span, { text, topics, partitions, offsets }: Tokens)
     it => !/^[a-z]+$/i.test(it.topic),
   ]
   const candidates = kinds.map(isOfKind => topics.filter(isOfKind)).find(found => found.length > 0)
-  if (candidates === undefined)
-    return topics.length === 0 ? { topic: null } : { topic: null, possibleTopic: findNearest(topics, token).topic }
+  if (candidates === undefined) {
+    const unclearWord = [token, ...offsets.slice(0, 1)]
+      .flatMap(it => listAdjacentWords(text, it))
+      .find(word => !ordinaryWord.test(word) && !topics.some(it => it.topic === word))
+    return {
+      topic: null,
+      ...(topics.length > 0 && { possibleTopic: findNearest(topics, token).topic }),
+      ...(unclearWord !== undefined && { unclearWord }),
+    }
+  }
   // In a list of records, every topic is on the same side of its position as the first one, however far away.
   const firstFrom = Math.min(token.from, partitions[0]?.from ?? token.from, offsets[0]?.from ?? token.from)
   const isTopicFirst = candidates.some(it => it.from <= firstFrom)
   const onThatSide = isTopicFirst ? candidates.findLast(it => it.from <= token.from) : candidates.find(it => it.from > token.from)
   return { topic: (onThatSide ?? findNearest(candidates, token)).topic }
 }
+
+const wordBefore = /(?<=(?<!\S)([a-z_][\w.-]{0,248})(?: at)?,? [([]?)/iy
+const wordAfter = / (?:in|on|from) ([a-z_][\w.-]*\w)(?![\w.-]* \d)/iy
+const ordinaryWord =
+  /^(?:a[nt]?|the|this|and|for|from|in|o[fn]|to|with|error|kafka|(?:record|message|partition|offset)s?|[a-z]{3,}ed)$/i
+
+const listAdjacentWords = (text: string, { from, to }: Span): string[] =>
+  [matchAt(wordBefore, text, from)?.[1], matchAt(wordAfter, text, to)?.[1]].filter(word => word !== undefined)
 
 function findNearest<Token extends Span>(tokens: readonly Token[], { from, to }: Span): Token {
   const measureDistance = (token: Token) => Math.max(token.from - to, from - token.to)

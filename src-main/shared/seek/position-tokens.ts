@@ -23,17 +23,28 @@ export interface PartitionToken extends Span {
   readonly isLabelled: boolean
 }
 
-export interface OffsetToken extends Span {
+export interface Offsets {
   readonly offset: number
-  /** `o=5` and a URL's `offset=5` mean many things, so they count only beside a partition. */
+  /** Only a range has an end, which is the offset after its last one. */
+  readonly untilOffset?: number
+}
+
+export interface OffsetToken extends Span {
+  readonly offsets: Offsets
+  /** `o=5`, and the offset of a URL or an SQL query, mean many things, so they count only beside a partition. */
   readonly needsPartition: boolean
   /** `committed_offset` or `baseOffset`, which counts only if there is no other offset. */
   readonly isQualified: boolean
 }
 
-/** A whole number, and not the start of a version, date, clock or range. */
-export const offsetPattern = String.raw`(\d{1,3}(?:,\d{3}){1,4}|\d{1,15})[Ln]?(?!\w|[.:/-]\d|\.\.\d|,\d+(?![\d:]))`
-export const parseOffsetDigits = (digits = ''): number => Number(digits.replaceAll(',', ''))
+const wholeNumber = String.raw`(?:\d{1,3}(?:,\d{3}){1,4}|\d{1,15})`
+/** A whole number or a range such as `410..419`, and not the start of a version, date or clock. */
+export const offsetPattern = String.raw`(${wholeNumber}(?:\.\.${wholeNumber})?)[Ln]?(?!\w|[.:/-]\d|\.\.\d|,\d+(?![\d:]))`
+
+export function parseOffsets(digits = ''): Offsets {
+  const [offset = 0, last] = digits.replaceAll(',', '').split('..').map(Number)
+  return last === undefined ? { offset } : { offset, untilOffset: last + 1 }
+}
 
 const labelEnd = '[\\s"\'`=:：>#([\\]{]{1,6}'
 /** Also in other languages, and with a missing letter. */
@@ -54,7 +65,7 @@ const topicLabel = new RegExp(
 /** Groups, clients and hosts are often named like a topic. */
 const otherLabel = new RegExp(String.raw`(?:(?:group|client)(?:[._-]?id)?${labelEnd}|://)$`, 'i')
 
-const partitionAfterTopic = /^(-|[/:]| ?\[{1,2}|":\{ ?"| )(\d{1,7})(?!\w|\.\d)\]{0,2}/
+const partitionAfterTopic = /^(-|[/:]| ?\[{1,2}|":\{ ?"| |['"]?, ?(?=\d+, ?\d+\)))(\d{1,7})(?!\w|\.\d)\]{0,2}/
 /** What shows that an unknown word is a topic: `invoices-3@412`, `invoices-3 at offset 412`, or `invoices/3 … offset 412`. */
 const positionAfterWord =
   /^(?:(?:[-/:]| ?\[{1,2})\d{1,7}\]{0,2}(?: ?@ ?\d|[,:]? (?:(?:at|on|with|@) )?offset\b)|(?:\/\d{1,7}| \[\d{1,7}\]) .*offset \d|['"] \(?partition\b)/i
@@ -114,11 +125,13 @@ export const findLabelledPartitions = (text: string): PartitionToken[] =>
     isLabelled: true,
   }))
 
-export const findLabelledOffsets = (text: string): OffsetToken[] =>
-  Array.from(text.matchAll(offsetLabel), ({ 0: match, 1: label = '', 2: digits, index }) => ({
-    offset: parseOffsetDigits(digits),
+export function findLabelledOffsets(text: string): OffsetToken[] {
+  const isPaging = /\blimit\W{1,3}\d|\bselect\s/i.test(text)
+  return Array.from(text.matchAll(offsetLabel), ({ 0: match, 1: label = '', 2: digits, index }) => ({
+    offsets: parseOffsets(digits),
     from: index,
     to: index + match.length,
-    needsPartition: /^(?:off|o)$/i.test(label) || /[?&]/.test(text.charAt(index - 1)),
+    needsPartition: isPaging || /^(?:off|o)$/i.test(label) || /[?&]/.test(text.charAt(index - 1)),
     isQualified: qualifier.test(text.slice(Math.max(0, index - lookaroundChars), index)),
   }))
+}

@@ -4,7 +4,7 @@ import { plural } from '../text/numbers.ts'
 import type { TimeParseOptions } from '../time/parse-time.ts'
 import { parseRange } from '../time/pasted-time.ts'
 import { findPositions, type NamedPosition } from './find-positions.ts'
-import type { PartitionCounts } from './position-tokens.ts'
+import type { Offsets, PartitionCounts } from './position-tokens.ts'
 
 export interface SeekContext extends TimeParseOptions {
   readonly topics: PartitionCounts
@@ -13,7 +13,7 @@ export interface SeekContext extends TimeParseOptions {
 }
 
 /** A null partition stands for every partition that has the offset. */
-export type SeekPosition = Omit<PartitionPosition, 'partition'> & { readonly partition: number | null }
+export type SeekPosition = Omit<PartitionPosition, 'partition'> & Offsets & { readonly partition: number | null }
 
 export interface SeekTime {
   readonly topic: string | undefined
@@ -27,36 +27,52 @@ export interface SeekTime {
 
 /** It has both positions and a time only if the text can be read both ways, as `3:39` can. */
 export interface SeekTarget {
+  /** Single records. */
   readonly positions: readonly SeekPosition[]
-  /** The same positions in a topic that the text may or may not mean. Only the user can choose one of these. */
+  /** Each has an `untilOffset`. If the text names any range, its single records are listed here too, and not in `positions`. */
+  readonly ranges: readonly SeekPosition[]
+  /** The same positions or ranges in a topic that the text may or may not mean. Only the user can choose one of these. */
   readonly guesses: readonly SeekPosition[]
   readonly time: SeekTime | undefined
   /** Why something that the text names is not a target, such as an unknown topic. */
   readonly problems: readonly string[]
+  /** Whether one of the problems is a topic that the cluster lacks. */
+  readonly lacksTopic: boolean
   /** Why the text is not a time, for a caller that expects a target. */
   readonly timeProblem?: string | undefined
 }
 
 /** Longer text is a whole log, and no longer points anywhere. A stack trace of 200 lines has about 20,000 characters. */
 const textCharsMax = 50_000
+const noTarget: SeekTarget = { positions: [], ranges: [], guesses: [], time: undefined, problems: [], lacksTopic: false }
+const noSuchTopic = 'this cluster has no topic'
 
 export function parseSeekTarget(text: string, context: SeekContext): SeekTarget {
-  if (text.length > textCharsMax)
-    return { positions: [], guesses: [], time: undefined, problems: ['the text is too long: paste only the error'] }
+  if (text.length > textCharsMax) return { ...noTarget, problems: ['the text is too long: paste only the error'] }
   const named = findPositions(text, context.topics)
   const isClock = /^(?:[\w.-]+ )?\d\d?:\d\d$/.test(text.trim())
+  const mayBeUnixRange = /^(?:[\w.-]+ )?\d{10,}\.\.\d+$/.test(text.trim())
   // A position wins over the time of its line, because the record is older than the line.
-  const { time, problem, timeProblem } = named.positions.length === 0 || isClock ? readTime(text, named.topic, context) : {}
+  const mayBeTime = named.positions.length === 0 || isClock || mayBeUnixRange
+  const { time, problem, timeProblem } = mayBeTime ? readTime(text, named.topic, context) : {}
+  if (mayBeUnixRange && time !== undefined) return { ...noTarget, time }
   const results = named.positions.map(position => resolvePosition(position, context))
-  const guesses = named.positions.flatMap(({ possibleTopic: topic, ...position }) =>
-    topic === undefined || topic === context.defaultTopic ? [] : [resolvePosition({ ...position, topic }, context)],
-  )
-  const problems = [...results, problem].filter(result => typeof result === 'string')
+  const guesses = named.positions.flatMap(({ possibleTopic, unclearWord, ...position }) => {
+    const guessedTopics = [possibleTopic, context.defaultTopic].filter(topic => topic !== undefined)
+    return guessedTopics
+      .filter(topic => unclearWord !== undefined || topic !== context.defaultTopic)
+      .map(topic => resolvePosition({ ...position, topic }, context))
+  })
+  const problems = isClock && time !== undefined ? [] : [...results, problem].filter(result => typeof result === 'string')
+  const positions = listDistinct(results)
+  const hasRange = positions.some(it => it.untilOffset !== undefined)
   return {
-    positions: listDistinct(results),
+    positions: hasRange ? [] : positions,
+    ranges: hasRange ? positions.map(it => ({ untilOffset: it.offset + 1, ...it })) : [],
     guesses: listDistinct(guesses),
     time,
-    problems: isClock && time !== undefined ? [] : [...new Set(problems)],
+    problems: [...new Set(problems)],
+    lacksTopic: problems.some(it => it.includes(noSuchTopic)),
     timeProblem,
   }
 }
@@ -66,20 +82,26 @@ function listDistinct(results: readonly (SeekPosition | string)[]): SeekPosition
   return [...new Map(positions.map(it => [formatSeekPosition(it), it])).values()]
 }
 
-/** For example `orders-3 @ 412`, which `parseSeekTarget` reads back. */
-export const formatSeekPosition = ({ topic, partition, offset }: SeekPosition): string =>
-  partition === null ? `offset ${offset} of ${topic}` : `${topic}-${partition} @ ${offset}`
+/** For example `orders-3 @ 412` or `orders-3 @ 410..419`, which `parseSeekTarget` reads back. */
+export function formatSeekPosition({ topic, partition, offset, untilOffset }: SeekPosition): string {
+  const offsets = untilOffset === undefined ? offset : `${offset}..${untilOffset - 1}`
+  return partition === null ? `offset ${offsets} of ${topic}` : `${topic}-${partition} @ ${offsets}`
+}
 
 /** Returns the problem as a string. */
-function resolvePosition({ topic: named, partition, offset }: NamedPosition, context: SeekContext): SeekPosition | string {
-  const topic = named ?? context.defaultTopic
+function resolvePosition(named: NamedPosition, context: SeekContext): SeekPosition | string {
+  const { partition, offset, untilOffset, unclearWord } = named
+  if (unclearWord !== undefined) return `the text may name a topic, but ${noSuchTopic} ${unclearWord}`
+  if (untilOffset !== undefined && untilOffset <= offset) return 'the range ends before it begins'
+  const offsets = { offset, ...(untilOffset !== undefined && { untilOffset }) }
+  const topic = named.topic ?? context.defaultTopic
   if (topic === undefined) return `the text names offset ${offset}, but no topic`
   const partitionCount = context.topics.get(topic)
-  if (partitionCount === undefined) return `this cluster has no topic ${topic}`
-  if (partition === null) return { topic, partition: partitionCount === 1 ? 0 : null, offset }
+  if (partitionCount === undefined) return `${noSuchTopic} ${topic}`
+  if (partition === null) return { topic, partition: partitionCount === 1 ? 0 : null, ...offsets }
   if (partition >= partitionCount)
     return `${topic} has only ${plural(partitionCount, 'partition')}, so there is no partition ${partition}`
-  return { topic, partition, offset }
+  return { topic, partition, ...offsets }
 }
 
 interface TimeResult {
@@ -102,7 +124,7 @@ function readTime(pasted: string, labelledTopic: string | undefined, context: Se
   const hasUnknownTopic =
     !startsWithTopic && start.note !== null && /^[a-z_][\w.-]*$/.test(firstWord) && isOnlyTime(rest, context)
   const topic = startsWithTopic || hasUnknownTopic ? firstWord : (labelledTopic ?? context.defaultTopic)
-  if (topic !== undefined && !context.topics.has(topic)) return { problem: `this cluster has no topic ${topic}` }
+  if (topic !== undefined && !context.topics.has(topic)) return { problem: `${noSuchTopic} ${topic}` }
   return { time: { topic, text, fromMs: start.timestampMs, untilMs: end?.timestampMs ?? null, note: start.note } }
 }
 

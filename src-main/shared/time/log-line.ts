@@ -62,6 +62,15 @@ const unappliedStart =
 const foreignZoneName =
   /^,? ?[([]?(?:(?:[\p{L},-]+ ){0,3}[\p{L}-]*(?:[zZ]eit|tid|tijd)\b|(?:heure|temps|hora|horário|ora|czas) |(?:\p{L}+ ){0,3}\p{L}*(?:時|时间|표준시|시간|세계시|время))/u
 
+/** Whether the text is only a name such as `San Francisco`, or begins with a zone's city of several words, such as `new york`. */
+function startsWithCity(text: string): boolean {
+  const words = text.replace(/^,? (?:in )?[([]?/, '')
+  if (/^\p{Lu}\p{Ll}+\.?(?: \p{Lu}\p{Ll}+){1,2}$/u.test(words)) return true
+  const name = words.slice(0, 40).toLowerCase().replaceAll(' ', '_')
+  const cities = Intl.supportedValuesOf('timeZone').map(zone => zone.slice(zone.lastIndexOf('/') + 1).toLowerCase())
+  return cities.some(city => name === city || (city.includes('_') && name.startsWith(city)))
+}
+
 /** Finds the first date with a clock. The zone and the year may follow the clock, in either order. */
 function findInText(line: string): Found {
   const match = dateAndClock.exec(line) ?? clockAfterLevel.exec(line) ?? leadingClock.exec(line)
@@ -114,7 +123,7 @@ function findInText(line: string): Found {
     changesTime ||
     unappliedStart.test(rest) ||
     rangeEnd.test(rest) ||
-    (zones === 0 && (mayNameZone || foreignZoneName.test(rest)))
+    (zones === 0 && (mayNameZone || foreignZoneName.test(rest) || (lastWord === undefined && startsWithCity(rest))))
   )
     return reject(rest.slice(0, 40))
   parts.date = weekday + parts.date

@@ -1,6 +1,6 @@
 // The command palette: a dialog with a search field and a list of pages and actions. `palette-sections.ts` supplies the items,
 // and `word-match.ts` ranks them against the typed text.
-import { useRef, useState } from 'react'
+import { type ClipboardEvent, useRef, useState } from 'react'
 import { Command } from 'cmdk'
 import { Star } from 'lucide-react'
 import { Dialog as Radix } from 'radix-ui'
@@ -96,8 +96,23 @@ function useSelection(bestValue: string) {
   return { value: userValue ?? bestValue, onValueChange }
 }
 
+/** An input removes line breaks, but each line of a log is about its own records. So the field shows them as this symbol. */
+const lineBreakSymbol = ' ⏎ '
+
+function pasteLines(event: ClipboardEvent<HTMLInputElement>, setText: (text: string) => void): void {
+  const lines = event.clipboardData
+    .getData('text')
+    .trim()
+    .split(/[\r\n]+/)
+  if (lines.length === 1) return
+  event.preventDefault()
+  const { value, selectionStart, selectionEnd } = event.currentTarget
+  setText(value.slice(0, selectionStart ?? 0) + lines.join(lineBreakSymbol) + value.slice(selectionEnd ?? value.length))
+}
+
 function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
-  const [text, setText] = useState('')
+  const [fieldText, setFieldText] = useState('')
+  const text = fieldText.replaceAll(lineBreakSymbol, '\n')
   const recentActions = useRecentActions()
   const tabSection = [texts.tabs.open, useTabActions()] as const
   // A pasted error is the name of nothing, and matching its thousands of words would freeze the palette.
@@ -124,7 +139,12 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   const selection = useSelection(findFirstValue(shownSections))
   return (
     <Command shouldFilter={false} label={paletteTexts.label} {...selection}>
-      <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
+      <Command.Input
+        value={fieldText}
+        onValueChange={setFieldText}
+        onPaste={event => pasteLines(event, setFieldText)}
+        placeholder={texts.tools.palette}
+      />
       {seek.problems.length > 0 && (
         <p role="status" className={`warn ${styles.problem}`}>
           {paletteTexts.cannotSeek(seek.problems.slice(0, 3).join('; '))}

@@ -22,9 +22,9 @@ function buildSearchAction(connection: string, text: string): Action {
 }
 
 /** An id can look like a time, as `1799399698031` does, so the search comes first for it. */
-function listRecordActions(connection: string, text: string, { records, time }: SeekActions): Action[] {
+function listRecordActions(connection: string, text: string, { records, alternatives, time }: SeekActions): Action[] {
   const search = buildSearchAction(connection, text)
-  if (time === undefined) return [...records, search]
+  if (time === undefined) return [...records, search, ...alternatives]
   return /^[\w-]{6,}$/.test(text) && !/^\d{4}-\d\d-\d\d$/.test(text) ? [...records, search, time] : [...records, time, search]
 }
 
@@ -40,7 +40,7 @@ export function addRecordSearch(
   if (connection === null || text.trim() === '') return [...matches, manual]
   const records: PaletteSection = ['Records', listRecordActions(connection, text.trim(), seek)]
   // A page's buttons can quote its records, as the top values of a field do.
-  const isData = looksLikeId(text) || seek.records.length > 0
+  const isData = looksLikeId(text) || seek.records.length + seek.alternatives.length > 0
   const candidates = isData ? matches.filter(([heading]) => heading !== texts.palette.onThisPage) : matches
   const isName = candidates.some(([, actions]) => actions.some(action => action.isSearch !== true && isNamedBy(action, text)))
   return isName ? [...matches, records, manual] : [records, manual, ...matches]

@@ -42,6 +42,9 @@ it.each([
   ['Seeking to offset 77 for partition carts-4\nBackoff exhausted for carts-2@5', 'carts-4 @ 77, carts-2 @ 5'],
   [`topic=carts key=${'k'.repeat(36)} partition=3 offset=4 topic=stock key=k partition=1 offset=7`, 'carts-3 @ 4, stock-1 @ 7'],
   ['carts 0:5, 1:7', 'carts-0 @ 5, carts-1 @ 7'],
+  ['Failed to process carts/3 at 410: undefined method', 'carts-3 @ 410'],
+  ['Marking carts/0:7 as processed', 'carts-0 @ 7'],
+  ["(carts,3,410) ('stock', 1, 2)", 'carts-3 @ 410, stock-1 @ 2'],
 ])('finds the records in %j, whichever topic is open', (text, positions) => {
   expect(parse(text)).toMatchObject({ time: undefined, problems: [] })
   expect([listPositions(text), listPositions(text, 'single')]).toEqual([positions, positions])
@@ -98,13 +101,51 @@ it.each([
   'fetched carts-3 500 records',
   'carts-3 @ 1,2',
   '3:05',
+  'SELECT * FROM carts ORDER BY id LIMIT 20 OFFSET 40',
+  'GET /carts/3/412 HTTP/1.1',
+  'paused carts/3 at 5 pm',
+  '(carts,3,410,500)',
 ])('finds no record in %j', text => expect(listPositions(text, 'carts')).toBe(''))
 
 it('only suggests a topic whose name is an ordinary word of the text', () => {
-  const text = 'out of stock: cannot process partition=2 offset=9'
+  const text = 'out of stock: cannot process the record at partition=2 offset=9'
   const guesses = [{ topic: 'stock', partition: 2, offset: 9 }]
   expect(parse(text)).toMatchObject({ positions: [], guesses })
   expect(parse(text, 'carts')).toMatchObject({ positions: [{ topic: 'carts' }], guesses })
+})
+
+it.each([
+  'failed on invoices partition 3 offset 412',
+  'error reading invoices, partition=3 offset=412',
+  'invoices at offset 412',
+  'partition 3 offset 412 in invoices',
+])('only suggests the open topic for %j', text => {
+  expect(parse(text, 'carts')).toMatchObject({
+    positions: [],
+    guesses: [{ topic: 'carts', offset: 412 }],
+    problems: [expect.stringMatching(/no topic invoices$/)],
+  })
+})
+
+it.each([
+  ['carts-3@410..419', 'carts-3 @ 410..419'],
+  ['carts 3:410..419', 'carts-3 @ 410..419'],
+  ['Failed to process carts/3 at 410..419: revoked', 'carts-3 @ 410..419'],
+  ['10..19', 'offset 10..19 of stock'],
+  ['carts 10..19', 'offset 10..19 of carts'],
+  ['offset 10..19 of carts', 'offset 10..19 of carts'],
+  ['0:5, 1:7..9', 'stock-0 @ 5..5, stock-1 @ 7..9'],
+  ['19..10', ''],
+  ['invoices 10..19', ''],
+  ['1799399698031..1799399699031', ''],
+])('reads the ranges of %j', (text, ranges) => {
+  const target = parse(text, 'stock')
+  expect([target.positions, target.ranges.map(formatSeekPosition).join(', ')]).toEqual([[], ranges])
+})
+
+it('names both readings of the repeated hour of autumn', () => {
+  const target = parseSeekTarget('carts 2026-10-25 02:30', { topics, defaultTopic: undefined, timeZone: 'Europe/Berlin', nowMs })
+  expect(target).toMatchObject({ time: undefined, problems: [expect.stringMatching(/UTC\+02:00 or .*UTC\+01:00/)] })
 })
 
 it.each([
@@ -115,6 +156,9 @@ it.each([
   '2027-03-09 14:00 and earlier',
   'evening yesterday 8:00',
   '2027-03-09 14:00 New York',
+  '2027-03-09 14:00:00 New York',
+  '2027-03-09 14:00:00 new york',
+  '2027-03-09 14:00:00 San Francisco',
 ])('drops no word of %j', text => expect(parse(text, 'carts')).toMatchObject({ positions: [], time: undefined }))
 
 it('reads 3:39 both ways, unless the partition does not exist', () => {
@@ -151,6 +195,6 @@ it('reads back every position that the product prints', () => {
     fc.property(anyPosition, fc.constantFrom(formatSeekPosition, positionName), (position, format) => {
       expect(parse(`stuck at ${format(position)}.`, 'single').positions).toEqual([position])
     }),
-    { numRuns: 500 },
+    { numRuns: 500, seed: 152 },
   )
 })

@@ -1,5 +1,6 @@
 // The `browse` command. It selects records by its options or by a view that was saved in the app, decodes them, and prints one per line.
 // Notes about the result, such as decoding failures, go to standard error. `given` has the values of the options.
+import { fullCoverage } from '../../../contract/coverage.ts'
 import type { FollowNotes, PrintedOutcome } from '../../../contract/views/browse.ts'
 import { type BrowseJob, runBrowseJob } from './browse-source.ts'
 import type { BrowsedView } from './browse-view.ts'
@@ -62,20 +63,23 @@ export const browse = defineCommand({
   },
 })
 
-/** Resolves with false if there was no record to print. */
-async function printRecords(cluster: CommandApi, context: Context, plan: BrowsePlan): Promise<boolean> {
+async function printRecords(cluster: CommandApi, context: Context, plan: BrowsePlan) {
   const progress = createScanProgressPrinter(context, {
     hasFilter: plan.selection.filter !== null,
     suggestsLimit: typeof plan.target !== 'string' && plan.selection.plan === undefined,
   })
   const job = createJob(context, plan, progress)
-  let hasPrinted = false
+  const result = { hasRecords: false, coverage: fullCoverage }
   const write: BrowseJob['write'] = data => {
-    hasPrinted ||= data.length > 0
+    result.hasRecords ||= data.length > 0
     return job.write(data)
   }
-  await runBrowseJob(cluster, { ...job, write }).finally(() => progress.postpone())
-  return hasPrinted
+  const onPrinted: BrowseJob['onPrinted'] = outcome => {
+    result.coverage = outcome.coverage
+    job.onPrinted(outcome)
+  }
+  await runBrowseJob(cluster, { ...job, write, onPrinted }).finally(() => progress.postpone())
+  return result
 }
 
 const rangeFlags = ['from', 'offsets', 'view', 'include', 'all-topics'] as const
@@ -83,31 +87,32 @@ const rangeFlags = ['from', 'offsets', 'view', 'include', 'all-topics'] as const
 const narrowingFlags = ['until', 'newest', 'partition', 'follow', 'query', 'text', 'regex', 'key', 'key-hex', 'filter'] as const
 
 async function browseAt(context: Context, text: string): Promise<void> {
-  const { assertOnlyAt, describeAbsence, resolveSeekTarget } = await import('./seek-option.ts')
+  const { assertOnlyAt, readEachPosition, resolveSeekTarget } = await import('./seek-option.ts')
   const { formatSeekPosition } = await import('../../../shared/seek/seek-target.ts')
   const { given } = context
   const pickFlags = (names: readonly (keyof typeof given)[]) => Object.fromEntries(names.map(name => [`--${name}`, given[name]]))
   assertOnlyAt(pickFlags(rangeFlags), '--at')
   const topic = parseOptionalTopic(context)
   const cluster = await openClusterApi(context)
-  const target = await resolveSeekTarget(cluster, text, topic)
+  const target = await resolveSeekTarget(cluster, { text, topic, onNote: printNotes(context.io) })
   if ('time' in target) {
     const fromTime = { ...context, rest: [target.time.topic], given: { ...given, topic: [], from: target.time.text } }
     await printRecords(cluster, fromTime, planBrowse(fromTime, undefined))
     return
   }
   assertOnlyAt(pickFlags(narrowingFlags), 'a position in --at')
-  const failures = [...target.problems]
-  for (const position of target.positions) {
-    const { partition, offset } = position
+  const [failure, ...others] = await readEachPosition(cluster, target, async position => {
+    const { partition, offset, untilOffset = offset + 1 } = position
     // The printed lines don't name their topic.
     if (topic === undefined) context.io.printError(`Note: reading ${formatSeekPosition(position)}`)
-    const selection = { topic: [], offsets: String(offset), partition: partition === null ? [] : [String(partition)] }
+    const selection = {
+      topic: [],
+      offsets: `${offset}..${untilOffset - 1}`,
+      partition: partition === null ? [] : [String(partition)],
+    }
     const narrowed = { ...context, rest: [position.topic], given: { ...given, ...selection } }
-    const hasPrinted = await printRecords(cluster, narrowed, planBrowse(narrowed, undefined))
-    if (!hasPrinted) failures.push(await describeAbsence(cluster, position))
-  }
-  const [failure, ...others] = failures
+    return await printRecords(cluster, narrowed, planBrowse(narrowed, undefined))
+  })
   if (failure !== undefined) throw new CommandFailure(failure, undefined, others)
 }
 

@@ -13,7 +13,7 @@ import { defineCommand } from '../../shell/command.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { schemaOptions } from './command-decoding.ts'
 import { createEmptyResult, followIfReadable, parseExplainedRecord } from './read-history.ts'
-import { parseOptionalTopic, selectionOptions } from './selection-options.ts'
+import { parseOptionalTopic, printNotes, selectionOptions } from './selection-options.ts'
 
 const options = {
   topic: selectionOptions.topic,
@@ -39,7 +39,7 @@ export const explain = defineCommand({
     // `given` holds the parsed command-line options.
     const { given, io } = context
     const givenTopic = parseOptionalTopic(context)
-    const findRecord = parseExplainedRecord(givenTopic, { ...given, leaderEpoch: given['leader-epoch'] })
+    const findRecord = parseExplainedRecord(givenTopic, { ...given, leaderEpoch: given['leader-epoch'] }, printNotes(context.io))
     const cluster = await openClusterApi(context, givenTopic === undefined ? [] : [givenTopic])
     const { topic, record } = await findRecord(cluster)
     const history = await cluster.call('records.explain', { topic, record, ...(await cluster.chooseDecoders(given)) })

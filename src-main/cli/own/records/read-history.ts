@@ -22,6 +22,7 @@ interface RecordChoice {
 export function parseExplainedRecord(
   topic: string | undefined,
   choice: RecordChoice,
+  onNote: (note: string) => void,
 ): (cluster: ClusterApi) => Promise<Pick<ExplainInput, 'topic' | 'record'>> {
   const { at, partition, offset, leaderEpoch, key, query } = choice
   if (at !== undefined) {
@@ -29,7 +30,7 @@ export function parseExplainedRecord(
       { 'a partition': partition, 'an offset': offset, 'a leader epoch': leaderEpoch, 'a key': key, 'a query': query },
       'a text',
     )
-    return cluster => resolveSingleRecord(cluster, at, topic)
+    return cluster => resolveSingleRecord(cluster, { text: at, topic, onNote })
   }
   if (topic === undefined) throw new UsageFailure('name a topic')
   const record = parseRecordChoice(choice)
