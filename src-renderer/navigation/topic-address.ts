@@ -24,6 +24,8 @@ export interface MessagesShown {
   readonly offset?: string
   readonly timestampMs?: number
   readonly untilMs?: number
+  /** Has the value `'newest'` if that range is read from its end. */
+  readonly first?: string
   readonly partitions?: readonly number[]
   readonly isolation?: string
   /** Has the value `'shown'` if transaction markers are listed. */
@@ -195,6 +197,7 @@ const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) 
 
 /** These fields of `MessagesShown` go into the URL unchanged, under their own names. */
 const messagesTextFields = [
+  'first',
   'isolation',
   'markers',
   'query',

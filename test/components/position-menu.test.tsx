@@ -1,11 +1,13 @@
 import { screen } from '@testing-library/react'
-import { useState } from 'react'
+import { useEffect, useState } from 'react'
 import { expect, it } from 'vitest'
+import { readsFromNewest } from '../../src-main/shared/fields/view-order.ts'
 import { PositionMenu } from '../../src-renderer/features/messages/toolbar/position-menu.tsx'
-import { initialChoice } from '../../src-renderer/features/messages/toolbar/start-choice.ts'
+import type { ListProps, ListState } from '../../src-renderer/features/messages/reading/list-state.ts'
+import { viewFromUrlState } from '../../src-renderer/features/messages/reading/url-state.ts'
+import { type MessageReading, useReading } from '../../src-renderer/features/messages/reading/use-reading.ts'
 import { findActiveRoute } from '../../src-renderer/navigation/tabs.ts'
 import { setPreferences } from '../../src-renderer/preferences/preferences.ts'
-import type { Sorting } from '../../src-renderer/widgets/table/sort-and-filter.ts'
 import { expectAccessible } from './harness/accessibility.ts'
 import { renderComponent } from './harness/render.tsx'
 import { listTopics } from './harness/topics.ts'
@@ -14,20 +16,51 @@ const source = { connection: 'local', topic: 'orders' }
 const topics = listTopics('orders', 'refunds')
 const responses = { 'topics.watch': [{ ...topics, changed: topics.changed.map(topic => ({ ...topic, partitionCount: 3 })) }] }
 
-function StatefulMenu({ initialSorting = null }: { readonly initialSorting?: Sorting | null }) {
-  const [choice, setChoice] = useState(initialChoice(undefined))
-  const [sorting, setSorting] = useState(initialSorting)
-  return <PositionMenu offsetSource={source} choice={choice} onChoose={setChoice} sorting={sorting} onSort={setSorting} />
+let reading: MessageReading
+
+function StatefulMenu({ initial }: { readonly initial?: Partial<ListState> }) {
+  const [list, setList] = useState({ ...viewFromUrlState(undefined, undefined), ...initial })
+  const changeList: ListProps['changeList'] = change =>
+    setList(before => ({ ...before, ...(typeof change === 'function' ? change(before) : change) }))
+  const current = useReading(source, { list, changeList })
+  useEffect(() => void (reading = current))
+  return <PositionMenu reading={current} offsetSource={source} />
 }
 
 const getTrigger = () => screen.getByRole('button', { name: /^Start at/ })
 
 it.each(['time', 'offset'])('says “Newest first” only in that order, and restores it after sorting by %s', async column => {
-  const { user } = await renderComponent(<StatefulMenu initialSorting={{ column, descending: false }} />, responses)
+  const { user } = await renderComponent(<StatefulMenu initial={{ sorting: { column, descending: false } }} />, responses)
   expect(getTrigger().textContent).toBe('Newest records')
   await user.click(getTrigger())
   await user.click(screen.getByRole('button', { name: 'Newest first', pressed: false }))
   expect(getTrigger().textContent).toBe('Newest first')
+})
+
+it.each([
+  [['Last hour'], 'Last hour', 'newest', 'newest'],
+  [['Oldest first', 'Last hour'], 'Last hour', 'oldest', 'oldest'],
+  [['Last hour', 'Oldest first'], 'Last hour', 'oldest', 'oldest'],
+  [['Last hour', 'Oldest first', 'All records'], 'Oldest first', 'oldest', 'oldest'],
+  [['Until=2025-06-01 14:00'], 'Until 2025-06-01 14:00:00', 'newest', 'newest'],
+  [['Oldest first', 'Until=2025-06-01 14:00'], 'Until 2025-06-01 14:00:00', 'oldest', 'newest'],
+  [['Until=2025-06-01 14:00', 'Oldest first'], 'Until 2025-06-01 14:00:00', 'oldest', 'oldest'],
+  [['From=2025-06-01 14:00'], 'From 2025-06-01 14:00:00', 'oldest', 'oldest'],
+  [['From=2025-06-01 14:00', 'Newest first'], 'From 2025-06-01 14:00:00', 'newest', 'newest'],
+  [['Offset=5', 'Newest first', 'Offset=7'], 'From offset 7', 'newest', 'oldest'],
+])('after %j, lists %s with the %s record on top, and opens at the %s', async (steps, range, top, opensAt) => {
+  const { user } = await renderComponent(<StatefulMenu />, responses)
+  for (const [name = '', text] of steps.map(step => step.split('='))) {
+    await user.click(getTrigger())
+    if (text === undefined) await user.click(screen.getByRole('button', { name }))
+    else {
+      await user.clear(screen.getByRole('textbox', { name }))
+      await user.paste(text)
+      await user.keyboard('{Enter}')
+    }
+  }
+  expect(getTrigger().textContent).toBe(range)
+  expect([reading.isNewestFirst, readsFromNewest(reading.context)]).toEqual([top === 'newest', opensAt === 'newest'])
 })
 
 it('starts at a different offset in each partition, and rejects a partition that is named twice', async () => {
@@ -41,7 +74,10 @@ it('starts at a different offset in each partition, and rejects a partition that
   await user.clear(screen.getByRole('textbox', { name: 'Offset' }))
   await user.paste('0:2 1:0')
   await user.keyboard('{Enter}')
-  expect(getTrigger().textContent).toBe('From 0:2 1:0')
+  expect([getTrigger().textContent, reading.partitions]).toEqual(['From 0:2 1:0', [0, 1]])
+  await user.click(getTrigger())
+  await user.click(screen.getByRole('button', { name: 'All records' }))
+  expect(reading.partitions).toBeNull()
 })
 
 it.each([

@@ -210,6 +210,31 @@ const tools: readonly Tool[] = [
     },
   },
   {
+    name: 'search from the newest record',
+    supports: input => input.last === undefined && !('key' in input && 'text' in input),
+    async select(topic, input) {
+      const request = { ...contractInput(topic, input), fromNewest: true, hitsMax: input.newest ?? 100 }
+      const items = await collect(bench.stream('records.scan', request, never))
+      return items.flatMap(item => (item.kind === 'hits' ? item.rows : [])).map(row => idIn(row.value?.text ?? ''))
+    },
+  },
+  {
+    name: 'pages from the newest record',
+    supports: input => usesOnly(input, 'first', 'from', 'until') && (input.first ?? input.from) !== undefined,
+    async select(topic, input) {
+      const { filter: _filter, ...range } = contractInput(topic, input)
+      const request = { ...range, isolation: 'read-committed', side: 'from-start', fromNewest: true } as const
+      const { session, anchor } = await bench.call('records.open', request)
+      const ids: number[] = []
+      for (let page = { start: anchor, atStart: false }; !page.atStart; ) {
+        const { rows, ...next } = await bench.call('records.page', { session, from: page.start, direction: 'backward', count: 7 })
+        ids.push(...rows.map(row => idIn(row.value?.text ?? '')))
+        page = next
+      }
+      return ids
+    },
+  },
+  {
     name: 'export',
     supports: input => (input.last ?? input.newest) === undefined && !('key' in input && 'text' in input),
     async select(topic, input) {
@@ -246,6 +271,7 @@ const inputs: readonly Input[] = [
   { newest: 5, text: 'declined' },
   { newest: 4, key: 20_000_000 },
   { newest: 3, until: 30 },
+  { newest: 3, from: 10, until: 30 },
 ]
 
 const sorted = (ids: readonly number[]) => ids.toSorted((a, b) => a - b)

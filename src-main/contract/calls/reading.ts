@@ -57,3 +57,6 @@ export const start = z.discriminatedUnion('kind', [
   /** A later offset can have an earlier timestamp. Such a record is left out, unlike by a consumer that seeks to the time. */
   z.object({ kind: z.literal('time'), timestampMs }),
 ])
+
+/** Reads the records that `start` and the end select from the newest one backwards. The start `newest` implies it. */
+export const fromNewest = z.boolean().optional()

@@ -19,7 +19,7 @@ import type {
 import type { InferredSchemas, TopicSchemas } from '../views/registry.ts'
 import type { RecordLocation } from '../views/storage.ts'
 import { backgroundReadFlag, call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
-import { decoder, fields, schemaChoice, start } from './reading.ts'
+import { decoder, fields, fromNewest, schemaChoice, start } from './reading.ts'
 import { framings, messageNamings, schemaIdKinds } from '../envelope.ts'
 import { partitionerChoice } from '../partitioners.ts'
 
@@ -32,6 +32,8 @@ const openRecords = onTopic.extend({
   /** Null means all partitions. */
   partitions: z.array(partition).min(1).max(10_000).nullable(),
   start,
+  /** Only for the side `from-start`. */
+  fromNewest,
   isolation: z.enum(['read-committed', 'read-uncommitted']),
   /**
    * Limits the session to the records from `start` on, which a search or an export would select, or to those before it. Without it,

@@ -7,7 +7,7 @@ import type { RecordHistory } from '../views/record-history.ts'
 import type { ComparisonItem } from '../views/comparison.ts'
 import type { FieldStats } from '../views/stats.ts'
 import { call, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
-import { decoder, fields, start } from './reading.ts'
+import { decoder, fields, fromNewest, start } from './reading.ts'
 import { viewColumns, viewOrder } from './view-layout.ts'
 
 const readOptions = {
@@ -127,10 +127,11 @@ export const scanRecords = onTopic.extend({
   filter,
   /** Where to start in each partition. `newest` scans backwards from the end in chunks, so that the newest hits come first. */
   start: start.default({ kind: 'oldest' }),
+  fromNewest,
   /** Excludes records at or after this time. Null means up to the current end. */
   untilMs: timestampMs.nullable().default(null),
   /**
-   * Reads exactly these ranges, in the direction of `start`: the `remaining` ranges of a scan that ended early. Null means
+   * Reads exactly these ranges, in the scan's direction: the `remaining` ranges of a scan that ended early. Null means
    * everything between `start` and `untilMs`.
    */
   ranges: z
@@ -148,7 +149,7 @@ const countNew = scanRecords
   .extend({ after: logEnds })
 
 export const fieldStats = scanRecords
-  .omit({ fields: true, batchFacts: true, outlines: true, ranges: true, hitsMax: true })
+  .omit({ fields: true, batchFacts: true, outlines: true, ranges: true, hitsMax: true, fromNewest: true })
   .extend({
     field: recordField,
     filter: filter.nullable().default(null),

@@ -42,7 +42,7 @@ const topicSetSelection = onTopicSet.extend({
 const partitionInSet = z.object({ topic: topicName.exactOptional(), partition })
 
 const scanTopicSet = topicSetSelection.extend({
-  ...scanRecords.pick({ fields: true, batchFacts: true, outlines: true, hitsMax: true }).shape,
+  ...scanRecords.pick({ fields: true, batchFacts: true, outlines: true, hitsMax: true, fromNewest: true }).shape,
   ranges: z
     .array(partitionInSet.extend({ fromOffset: offset, toOffset: offset }))
     .max(rangesMax)

@@ -5,7 +5,7 @@ import { listRangePartitions, requestedOffset, type StartOffsets } from '../read
 import { inTimeRange } from '../reading/time-range.ts'
 import type { TopicReader } from '../reading/topic-reader.ts'
 
-type SessionRequest = Pick<ParsedOf<'records.open'>, 'partitions' | 'start' | 'untilMs' | 'side'>
+type SessionRequest = Pick<ParsedOf<'records.open'>, 'partitions' | 'start' | 'untilMs' | 'side' | 'fromNewest'>
 
 interface SessionRange extends StartOffsets {
   /** Whether a record within `ranges` belongs to the session. */
@@ -24,8 +24,10 @@ export async function resolveSessionRange(
   if (side === undefined || start.kind === 'newest' || start.kind === 'oldest') return { ...offsets, includes: isInTimeRange }
   // An offset beyond the end of a partition also excludes the records that are produced until it is reached.
   const firstOffsets = new Map(offsets.partitions.map(({ partition }) => [partition, requestedOffset(start, partition) ?? 0]))
+  const range = clipAtAnchor(offsets, 'forward')
   return {
-    ...clipAtAnchor(offsets, 'forward'),
+    ...range,
+    ...(request.fromNewest === true && { anchor: range.partitions.map(it => it.endOffset), firstDirection: 'backward' }),
     includes: (record, partition) =>
       isInTimeRange(record) && (record.damage?.lastOffset ?? record.offset) >= (firstOffsets.get(partition) ?? 0),
   }

@@ -19,6 +19,7 @@ import { SelectedTopic, selectTopics, type TopicSetSource } from '../topic-set/s
 import { cachePerTopic, type PassContext, searchInRounds, TopicPass } from '../topic-set/topic-pass.ts'
 import { createSearch, groupRangesForFetch } from './record-selection.ts'
 import { type ScanPosition, ScanReporter } from './scan-reporter.ts'
+import { readsFromNewest } from '../../shared/fields/view-order.ts'
 import { SearchRounds, type SearchWindow } from './search-rounds.ts'
 import { createRowBuilder } from './topic-search.ts'
 
@@ -136,9 +137,9 @@ class ScanRun {
   }
 
   async #search(logEnds: LogEnds | undefined): Promise<[reason: ScanEnd, message: string | null]> {
-    const { start, hitsMax, filter, ranges: explicitRanges } = this.#context.request
+    const { hitsMax, filter, ranges: explicitRanges } = this.#context.request
     const reporter = this.#reporter
-    const direction = start.kind === 'newest' ? 'newest' : 'oldest'
+    const direction = readsFromNewest(this.#context.request) ? 'newest' : 'oldest'
     this.#allRanges = groupRangesForFetch(this.pass.ranges).flat()
     // Let the UI show the range before the first record is read.
     if (!this.#hasFailed) reporter.sendProgress(explicitRanges === null ? logEnds : undefined)

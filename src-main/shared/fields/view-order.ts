@@ -114,3 +114,9 @@ export class MergeTimeAssigner<Entry extends PartitionInSet & { timestampMs: num
     this.#onRelease(entry)
   }
 }
+
+/** Whether a range is read from its newest record backwards. */
+export const readsFromNewest = (range: {
+  readonly start: { readonly kind: string }
+  readonly fromNewest?: boolean | undefined
+}): boolean => range.start.kind === 'newest' || range.fromNewest === true

@@ -28,7 +28,7 @@ export interface TypedTimes {
 type Parsed<T> = T | { readonly problem: string }
 
 /** The start of a range that only has an end. */
-const openStartMs = 0
+export const openStartMs = 0
 
 export const parseEnds = ({ from, until }: TypedTimes, timeZone: string, nowMs: number): ReturnType<typeof parseRange> =>
   parseRange(from.trim() || undefined, until.trim() || undefined, { timeZone, nowMs })

@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useMemo, useRef, useState, useContext } from 'react'
-import { ChartBar, Play } from 'lucide-react'
+import { ChartBar, Play, RotateCw } from 'lucide-react'
 import { useIsActiveTab } from '../../bridge/active.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { ShowStats, StatsTarget } from '../../common/records/stats-target.ts'
@@ -74,7 +74,8 @@ function OpenedMessages({ list: storedList, changeList, ...props }: MessagesView
   // The histogram highlights this range. It is null unless the user has chosen to read a time range.
   const chosenTimeRange = useMemo(() => findChosenTimeRange(reading.choice, readContext), [reading.choice, readContext])
   const readTimeRange = useCallback(
-    (fromMs: number, untilMs: number) => reading.choose({ ...reading.choice, kind: 'between', timestampMs: fromMs, untilMs }),
+    (fromMs: number, untilMs: number) =>
+      reading.chooseRange({ ...reading.choice, kind: 'between', timestampMs: fromMs, untilMs }),
     [reading],
   )
   // The histogram counts the listed matches, which typing, muting and Live make differ from those of the scan.
@@ -191,18 +192,15 @@ function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle 
   )
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
-      <PositionMenu
-        offsetSource={offsetSource}
-        choice={reading.choice}
-        onChoose={reading.choose}
-        sorting={reading.sorting}
-        onSort={reading.setSorting}
-      />
+      <PositionMenu reading={reading} offsetSource={offsetSource} />
       <SearchField messages={messages} followDraft={followDraft} onArrowDown={onArrowDown} />
       <ViewMenu reading={reading} formats={formats} columns={columns} />
       <ViewsMenu page={page} messages={messages} columns={columns} />
       <IconButton ref={buttonRef} label={statsTexts.name} tone="plain" isPressed={isShown} onClick={toggle}>
         <ChartBar aria-hidden />
+      </IconButton>
+      <IconButton label={texts.toolbar.refresh} tone="plain" onClick={() => reading.change({})}>
+        <RotateCw aria-hidden />
       </IconButton>
       <Button isPressed={reading.isLive} onClick={() => reading.setLive(!reading.isLive)}>
         <Play aria-hidden /> {texts.toolbar.live}

@@ -17,6 +17,7 @@ export const texts = {
       'last-1d': 'Last day',
       record: 'Around a record',
     },
+    allRecords: 'All records',
     reordered: { newest: 'Newest records', oldest: 'Oldest records' },
     around: (partition: number, offset: number) => `Around ${partition}:${offset}`,
     fromOffset: (offset: number) => `From offset ${formatCount(offset)}`,
@@ -133,6 +134,7 @@ export const texts = {
   ends: {
     start: 'Start of the range',
     startAt: (from: string) => `Records ${from}`,
+    showAllPartitions: 'Show all partitions',
     showEarlier: 'Show earlier records',
     earlierLoading: 'Loading earlier records…',
     earlierExcluded: 'Earlier records are dimmed, and not counted',

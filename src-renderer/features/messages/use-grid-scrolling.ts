@@ -6,12 +6,14 @@
 // A list that starts at the newest record is `following`: it stays at that end until the user scrolls away.
 import { useState, useMemo } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
+import { readsFromNewest } from '../../../src-main/shared/fields/view-order.ts'
 import { useLastDefined } from '../../widgets/use-debounced.ts'
 import type { MessageGridProps } from './grid/message-grid.tsx'
 import { isRecordLine, type Line, lineKey, type ListLines } from './grid/list-lines.ts'
 import type { RowOrder } from './grid/use-row-order.ts'
 import { useAnchoredFirstIndex, useReturnedRow } from './grid/use-returned-row.ts'
 import { openingRow, findRestoredRow } from './grid/scroll-position.ts'
+import { hasRangeEnd } from './live/use-live-start.ts'
 import { rowKey, positionOfRow } from './reading/row-window.ts'
 import type { Messages } from './use-messages.ts'
 import { useFieldHandle } from '../../tab-state/tab-state.ts'
@@ -114,7 +116,7 @@ function useOpeningRow(messages: ListedMessages, { sourceId, query, isNewestFirs
     isFiltered,
     session: pager.session,
     lastSelectedKey: (isSameList ? lastSelection.row : null) ?? returnedRow,
-    opensAtNewestMatch: context.start.kind === 'newest' || (isFiltered && isNewestFirst),
+    opensAtNewestMatch: readsFromNewest(context) || (isFiltered && isNewestFirst),
   })
   return { opensAt, rememberSelected: (row: RecordRow) => setLastSelection({ source: sourceId, query, row: rowKey(row) }) }
 }
@@ -144,20 +146,20 @@ function findPositionOfTimeOrderedRows(
 function findFirstIndex({ context, isPaging, pager, storedCount }: Messages, isFiltered: boolean): number {
   if (isPaging && !isFiltered) return pager.window.firstIndex
   // The rows are matches. Those of a search from the newest record are added in front, so they count backwards: 3 matches start at -3.
-  return context.start.kind === 'newest' ? -storedCount : 0
+  return readsFromNewest(context) ? -storedCount : 0
 }
 
 /** Scrolling loads more rows near the edges of the list, and decides whether the list follows new records. */
 function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): ScrollHandlers {
-  const { context, pager, isPaging, live, unsubmittedText, following, startAt, earlier, scan, liveStart } = messages
+  const { context, pager, isPaging, live, unsubmittedText, following, reading, earlier, scan, liveStart } = messages
   // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
   const showsLoadedRange = unsubmittedText === '' && !isSortedByColumn
   const loadsMore = isPaging && showsLoadedRange
   const setPages = showsLoadedRange && scan?.request.filter === null && isAtMatchLimit(scan.state) ? scan : null
-  const isReadingNewest = loadsMore && liveStart === null && context.start.kind === 'newest'
+  const isReadingNewest = loadsMore && liveStart === null && readsFromNewest(context) && !hasRangeEnd(context)
   const jumpToNewest = () => {
     // If the newest record is not loaded, start there instead of reading everything in between.
-    if (!pager.window.atEnd) startAt('newest')
+    if (!pager.window.atEnd) reading.change({})
     following.comeBack()
   }
   return {
@@ -176,7 +178,7 @@ function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): Sc
     onFarFromEnd: () => {
       if (isReadingNewest) void pager.countNew()
     },
-    onJump: edge => startAt(edge === 'start' ? 'oldest' : 'newest'),
+    onJump: reading.jumpTo,
     onJumpToNewest: live === null ? (isReadingNewest ? jumpToNewest : null) : () => live.setPaused(false),
     onScrolledAway: () => (live === null ? following.leave() : live.setPaused(true)),
     onScrolledToEnd: following.comeBack,

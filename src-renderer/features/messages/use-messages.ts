@@ -4,11 +4,13 @@
 // So there can be two filters at once: the submitted one and the typed one. `searching` is the state of the query box.
 import { useMemo, type ReactNode } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
+import { readsFromNewest } from '../../../src-main/shared/fields/view-order.ts'
 import type { ShowStats } from '../../common/records/stats-target.ts'
 import type { MessagesShown, TopicStart } from '../../navigation/topic-address.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { detectFormats, type RowFormats } from './grid/row-formats.ts'
 import { useMatchingRows } from './grid/use-matching-rows.ts'
+import { hasRangeEnd } from './live/use-live-start.ts'
 import type { ListProps, ListState } from './reading/list-state.ts'
 import { useListSelection } from './reading/list-selection.ts'
 import { useFollowing } from './reading/use-session.ts'
@@ -51,7 +53,7 @@ export function useMessages(props: MessagesViewProps, listProps: ListProps) {
   const narrowed = useNarrowedRows(source)
   const selection = useListSelection(source, narrowed.typedFilter)
   const canFollowNewRecords =
-    isPaging && source.liveStart === null && context.start.kind === 'newest' && unsubmittedText.trim() === ''
+    isPaging && source.liveStart === null && readsFromNewest(context) && !hasRangeEnd(context) && unsubmittedText.trim() === ''
   // Following keeps the list at the newest record, until the user scrolls away.
   const pagerFollowing = useFollowing(pager, canFollowNewRecords)
   const following = source.live?.following ?? pagerFollowing

@@ -219,7 +219,7 @@ test('explains the period that was dragged over in a chart, and resets the zoom'
     await page.getByRole('tree').getByText(topic, { exact: true }).click()
     await page.getByRole('button', { name: 'Start at: Newest first' }).click()
     await page.getByRole('button', { name: 'Last day' }).click()
-    await expect(page).toHaveURL(/last-1d$/)
+    await expect(page).toHaveURL(/last-1d\/first\/newest$/)
     await page.goBack()
     await expect(range).toHaveText('Newest first')
   })

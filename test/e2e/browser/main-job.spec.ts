@@ -79,8 +79,25 @@ test('browses a topic, seeks by time, inspects a record, and charts the lag of a
     await expect(messagesTable(page).getByText('order-399')).toBeVisible()
   })
 
-  await test.step('list the partitions that have an offset', async () => {
+  await test.step('see all partitions at that moment', async () => {
+    await page.getByRole('button', { name: 'Show all partitions' }).click()
+    await expect(messagesTable(page).getByText('order-400')).toBeVisible()
+    await expect(messagesTable(page).getByText('order-402')).toBeVisible()
+    await expect(messagesTable(page).getByRole('row', { selected: true })).toContainText('order-401')
+  })
+
+  await test.step('reverse a whole range, and keep the direction in the next one', async () => {
+    await bench.startAt('At time', '2026-01-01 00:00:10 to 2026-01-01 00:09:00')
+    await expect.poll(() => readTopKeys(page)).toEqual(['order-10', 'order-11', 'order-12'])
+    await messagesTable(page).getByRole('button', { name: 'Time', exact: true }).click()
+    await expect.poll(() => readTopKeys(page)).toEqual(['order-539', 'order-538', 'order-537'])
     await bench.startAt('At offset', '0:5..6')
+    await expect.poll(() => readTopKeys(page)).toEqual(['order-12', 'order-10'])
+    await expect(messagesTable(page).getByRole('columnheader', { name: 'Offset' })).toBeVisible()
+    await bench.startAt('Oldest')
+  })
+
+  await test.step('list the partitions that have an offset', async () => {
     await expect.poll(() => readTopKeys(page)).toEqual(['order-10', 'order-12'])
     await bench.startAt('At offset', '0:5, 1:6')
     await expect.poll(() => readTopKeys(page)).toEqual(['order-10', 'order-12', 'order-13'])

@@ -110,10 +110,13 @@ test('keeps earlier records out of the result', async () => {
   await workbench(page).startAt('At offset', '1000')
   await expect(keyOf(3_000)).toBeInViewport()
   await messagesTable(page).getByRole('button', { name: 'Time', exact: true }).click()
+  await expect(keyOf(count - 1)).toBeInViewport()
+  // A seek keeps the chosen direction, and still opens where it starts.
+  await workbench(page).startAt('At offset', '1000')
   await showEarlier.click()
   await expect(keyOf(2_997)).toBeInViewport()
   await expect(keyOf(3_000)).toBeInViewport()
-  await messagesTable(page).getByRole('button', { name: 'Time', exact: true }).click()
+  await workbench(page).startAt('All records')
 })
 
 test('keeps a selected row visible when the inspector opens over it', async () => {
@@ -203,6 +206,7 @@ test('filters the loaded rows at once, and highlights the matches', async () => 
 })
 
 test('adds columns for a field and a header, and still has them after a reload', async () => {
+  await workbench(page).startAt('All records')
   await workbench(page).startAt('Newest')
   await keyOf(count - 1).click({ button: 'right' })
   await page.getByRole('menuitem', { name: 'Add column' }).click()
@@ -235,6 +239,10 @@ test('stays at the newest match while a query is typed, in both orders', async (
   await workbench(page).startAt('Newest')
   await typeQuery()
   await messagesTable(page).getByRole('button', { name: 'Time', exact: true }).click()
+  await expect(positionButton(page)).toHaveText('Oldest first')
+  await keyOf(0).click()
+  await page.keyboard.press('Escape')
+  await page.keyboard.press('ControlOrMeta+End')
   await expect(positionButton(page)).toHaveText('Newest records')
   await typeQuery()
   await workbench(page).startAt('Newest')
@@ -273,7 +281,7 @@ test('reads the time range that was selected on the histogram', async () => {
 })
 
 test('shows new records live, and keeps receiving them while paused', async () => {
-  await workbench(page).startAt('Newest')
+  await workbench(page).startAt('All records')
   await workbench(page).startAt('Live')
   const bar = page.getByRole('group', { name: 'Live tail' })
   await expect(bar.getByText('live', { exact: true })).toBeVisible()

@@ -12,7 +12,7 @@ export interface Workbench {
   /** On the Produce page. Resolves when the record was acknowledged. */
   produce(topic: string, record: { key: string; value: string }): Promise<void>
   startAt(
-    choice: 'Newest' | 'Oldest' | 'Live' | 'At offset' | 'At time' | 'Last hour' | 'Refresh',
+    choice: 'Newest' | 'Oldest' | 'Live' | 'At offset' | 'At time' | 'Last hour' | 'All records' | 'Refresh',
     argument?: string,
   ): Promise<void>
   /** Types into the search field of Messages and presses Enter. Resolves when the search has started. */
@@ -71,7 +71,11 @@ export function workbench(page: Page): Workbench {
       ).toBeVisible()
     },
     async startAt(choice, argument) {
-      if (choice === 'Live') return await page.getByRole('button', { name: 'Live', exact: true }).click()
+      if (choice === 'Live' || choice === 'Refresh')
+        return await page
+          .getByRole('group', { name: 'Reading options' })
+          .getByRole('button', { name: choice, exact: true })
+          .click()
       await positionButton(page).click()
       const menu = page.getByRole('dialog', { name: 'Start at' })
       if (choice === 'At time' || choice === 'At offset') {

@@ -48,7 +48,8 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
   }
   // `reading` holds the user's choice of a start position and of partitions. Null selects all partitions.
   const expandToWholeTopic = () => {
-    const kind = reading.choice.kind === 'oldest' || 'topics' in context ? 'oldest' : 'newest'
+    const hasOwnOrder = reading.sorting !== null || reading.choice.kind === 'oldest' || 'topics' in context
+    const kind = hasOwnOrder && !reading.isNewestFirst ? 'oldest' : 'newest'
     reading.change({ choice: { ...reading.choice, kind }, partitions: null })
   }
   return (

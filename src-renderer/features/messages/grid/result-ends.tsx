@@ -31,8 +31,8 @@ export function useListLines(messages: Messages, { isByColumn }: RowOrder, inner
   const startText = showsStart ? [describeStart(messages, zone), describeEarlier(earlier)].filter(Boolean).join(' · ') : null
   const endText = hasEnds && pager.window.atEnd && liveStart === null ? describeEnd(messages, zone) : null
   const contextRows = showsStart && earlierPager !== null ? earlierPager.window.rows : noRows
-  const action = earlierPager === null ? words.showEarlier : earlierPager.failure && words.retry
-  const runAction = useLatestValue(earlierPager?.retry ?? earlier?.show)
+  const { label: action = null, run } = findStartAction(messages) ?? {}
+  const runAction = useLatestValue(run)
   return useMemo(() => {
     const onClick = (event: MouseEvent) => {
       // The button is about to disappear.
@@ -51,6 +51,19 @@ export function useListLines(messages: Messages, { isByColumn }: RowOrder, inner
       ...(endText === null ? [] : [{ key: 'end', index: rows.length, content: endText }]),
     ])
   }, [contextRows, rows, innerDividers, startText, endText, action, runAction])
+}
+
+/** The button on the divider at the start of the result. */
+function findStartAction(messages: Messages): { readonly label: string; readonly run: () => void } | undefined {
+  const { earlier, reading, rows, context } = messages
+  if (earlier === null) return undefined
+  if (earlier.pager === null) return { label: words.showEarlier, run: earlier.show }
+  if (earlier.pager.failure !== null) return { label: words.retry, run: earlier.pager.retry }
+  // An offset at the end of the log has only earlier neighbours.
+  const timestampMs = (rows[0] ?? earlier.pager.window.rows.at(-1))?.timestampMs ?? -1
+  if (reading.choice.kind !== 'record' || context.partitions === null || timestampMs <= 0) return undefined
+  const choice = { ...reading.choice, kind: 'time', timestampMs, fromNewest: false } as const
+  return { label: words.showAllPartitions, run: () => earlier.showIn(reading.change({ choice, partitions: null })) }
 }
 
 const describeStart = ({ context: { start } }: Messages, zone: string): string =>

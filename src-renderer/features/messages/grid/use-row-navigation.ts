@@ -75,7 +75,7 @@ function handleKey(grid: NavigableGrid, event: KeyboardEvent): void {
   event.preventDefault()
 }
 
-/** Ctrl+Home jumps to the edge of the topic that is at the top of the table, and Ctrl+End to the one at the bottom. */
+/** Ctrl+Home jumps to the edge of the range that is at the top of the table, and Ctrl+End to the one at the bottom. */
 function findJumpTarget(key: string, isNewestFirst: boolean): 'start' | 'end' | undefined {
   if (key === 'Home') return isNewestFirst ? 'end' : 'start'
   if (key === 'End') return isNewestFirst ? 'start' : 'end'

@@ -1,10 +1,10 @@
 import { useMemo } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { findDefaultOrder } from '../../../../src-main/shared/fields/saved-view.ts'
-import { sortByTime } from '../../../../src-main/shared/fields/view-order.ts'
+import { readsFromNewest, sortByTime } from '../../../../src-main/shared/fields/view-order.ts'
 import type { Column } from '../../../widgets/table/column.ts'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import type { Messages } from '../use-messages.ts'
+import { isSearchComplete } from '../transfer/chosen-rows.ts'
 import { sortMessages } from './sort-messages.ts'
 import { isDerivedColumn } from '../topic-set/set-columns.tsx'
 
@@ -15,13 +15,12 @@ export type RowOrder = ReturnType<typeof useRowOrder>
  * grid can draw them in either direction. The open end follows in the order of arrival.
  */
 export function useRowOrder(
-  { rows: listedRows, storedRows, storedCount, context, reading, scan, selection }: Messages,
+  { rows: listedRows, storedRows, storedCount, context, reading, scan, selection, liveStart }: Messages,
   columns: readonly Column<RecordRow>[],
 ) {
   // Null until the user chooses an order.
   const { sorting: chosenSorting, setSorting } = reading
-  const defaultOrder = { column: 'time', descending: findDefaultOrder(context.start).descending }
-  const timeSorting = chosenSorting?.column === 'time' ? chosenSorting : defaultOrder
+  const timeSorting = { column: 'time', descending: reading.isNewestFirst }
   // `sortColumn` is undefined if the user has chosen Time, no column, or a hidden one. The rows then stay in time order.
   const sortColumn = columns.find(({ id }) => id !== 'time' && id === chosenSorting?.column)
   const columnSorting = sortColumn === undefined ? null : chosenSorting
@@ -41,8 +40,12 @@ export function useRowOrder(
   }, [sortedRows, listedRows, storedCount, hasArrivedRows, sortColumn, chosenSorting])
   const sortBy = (next: Sorting) => {
     if (isDerivedColumn(next.column)) return
-    const isDefault = next.column === 'time' && next.descending === defaultOrder.descending
-    setSorting(isDefault ? null : next)
+    if (next.column !== 'time') return setSorting(next)
+    if (next.descending === readsFromNewest(context)) return setSorting(context.start.kind === 'newest' ? null : next)
+    // Reading from the other end would lose a record that was sought, Live's rows, or a finished search.
+    const keepsRows =
+      reading.choice.kind === 'record' || liveStart !== null || (scan !== null && hasQuery && isSearchComplete(scan))
+    return keepsRows ? setSorting(next) : reading.chooseDirection({ isNewestFirst: next.descending })
   }
   return {
     rows,

@@ -66,6 +66,7 @@ const startChoice = z.object({
   untilMs: z.nullable(z.number()),
   typedTimes: z.exactOptional(z.record(z.string(), z.string())),
   record: z.nullable(recordPosition),
+  fromNewest: z.optional(z.boolean()),
 })
 
 const fieldValue = z.object({ type: z.enum(['string', 'number', 'boolean', 'null', 'object', 'array']), value: z.string() })

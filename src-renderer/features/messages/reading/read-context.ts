@@ -21,9 +21,11 @@ export interface ReadContext {
   readonly start: RecordStart
   /** The exclusive end time, or null if there is no end. */
   readonly untilMs: number | null
+  /** Use `readsFromNewest`, which also knows the start `newest`. */
+  readonly fromNewest?: boolean | undefined
 }
 
-interface TopicSetContext extends Pick<ReadContext, 'connection' | 'isolation' | 'start' | 'untilMs'> {
+interface TopicSetContext extends Pick<ReadContext, 'connection' | 'isolation' | 'start' | 'untilMs' | 'fromNewest'> {
   readonly topics: TopicSet
   readonly partitions: null
   /** Only for the topics whose decoders the user has chosen. */

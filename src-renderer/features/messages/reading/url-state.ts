@@ -5,7 +5,7 @@ import { omitUndefined } from '../../../navigation/timeline-route.ts'
 import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts'
 import { searchToUrlState, searchFromUrlState } from '../scan/search.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
-import { initialChoice, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
+import { initialChoice, isRange, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
 import type { ListState } from './list-state.ts'
 import { isSameData } from '../../../tab-state/same-data.ts'
 import { parseRowKey, rowKey } from './row-window.ts'
@@ -37,6 +37,7 @@ export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | unde
     offset: kind === 'offset' ? offsetText(offset) : undefined,
     timestampMs: hasTime ? (timestampMs ?? undefined) : undefined,
     untilMs: kind === 'between' ? (untilMs ?? undefined) : undefined,
+    first: isRange(view.choice) && view.choice.fromNewest === true ? 'newest' : undefined,
     partitions: view.partitions ?? undefined,
     isolation: view.isolation === 'read-uncommitted' ? view.isolation : undefined,
     markers: view.showControl ? 'shown' : undefined,
@@ -72,7 +73,9 @@ export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: 
   const defaultPartitions = urlState === undefined && openedAt?.kind === 'record' ? [openedAt.partition] : null
   const hasSelection = /^([\w.-]+:)?\d{1,7}:\d{1,15}$/.test(selected)
   return {
-    choice: isRangeValid ? { ...choice, offset: offsetChoice } : defaultChoice,
+    choice: isRangeValid
+      ? { ...choice, offset: offsetChoice, ...(urlState?.first === 'newest' && { fromNewest: true }) }
+      : defaultChoice,
     ...(start === 'newest' && openedAt === undefined && { searchesNewestFirst: true }),
     partitions: partitions ?? defaultPartitions,
     isolation: isolation === 'read-uncommitted' ? isolation : 'read-committed',

@@ -2,6 +2,7 @@ import { useEffect, useMemo } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { LogEnds } from '../../../../src-main/contract/views/search.ts'
 import { appendColumnPaths } from '../../../../src-main/contract/fields/column-path.ts'
+import { readsFromNewest } from '../../../../src-main/shared/fields/view-order.ts'
 import { isStringList, useRemembered } from '../../../preferences/use-remembered.ts'
 import { fieldsKey } from '../grid/columns/column-keys.ts'
 import { useNeedsBatchMetadata } from '../grid/columns/use-message-columns.ts'
@@ -41,7 +42,7 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   // `reading` holds the settings of the toolbar. Its `context` tells a source what to read: the topic, partitions, range and decoders.
   const reading = useReading(source, listProps)
   const { context, choice: startChoice, showControl: showControlRecords } = reading
-  const startAt = (kind: StartKind) => reading.choose({ ...startChoice, kind })
+  const startAt = (kind: StartKind) => void reading.change({ choice: { ...startChoice, kind } })
   const isCleared = startChoice.kind === 'live'
   const needsBatchMetadata = useNeedsBatchMetadata(listName)
 
@@ -76,7 +77,7 @@ export function useRowSource(source: ListSource, listProps: ListProps) {
   const pagerOptions = { fields, batchFacts: needsBatchMetadata, showControl: showControlRecords }
   const savedScroll = useFieldHandle(scrollField).get()
   const resumeAt = savedScroll?.listId === listId ? savedScroll.resumeAt : null
-  const keptEnds = pagedTopic?.start.kind === 'newest' ? listProps.list.liveStart?.offsets : undefined
+  const keptEnds = pagedTopic !== null && readsFromNewest(pagedTopic) ? listProps.list.liveStart?.offsets : undefined
   const endAt = keptEnds ? { partitions: keptEnds.map(it => it.partition), cut: keptEnds.map(it => it.offset) } : null
   const pager = useSession(pagedTopic, { ...pagerOptions, side: 'from-start' }, chosenAtMs, resumeAt, endAt)
   const earlier = useEarlierRecords(pagedTopic, pagerOptions, listProps.list)

@@ -8,7 +8,7 @@
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
-import { compareByTime } from '../../../../src-main/shared/fields/view-order.ts'
+import { compareByTime, readsFromNewest } from '../../../../src-main/shared/fields/view-order.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { mergeExplanations, noExplanation } from '../../../../src-main/shared/query/explanation.ts'
 import type {
@@ -297,7 +297,7 @@ export const isAtMatchLimit = ({ phase }: ScanState): boolean => phase.kind === 
 /** Returns the offsets after which a scan can be extended, or null. A forward scan must first reach the end of its range. */
 export function findExtensionStart({ request, state }: ScanRun): LogEnds | null {
   if (state.phase.kind === 'running') return null
-  return request.start.kind === 'newest' || hasSearchedPlan(state) ? state.logEnds : null
+  return readsFromNewest(request) || hasSearchedPlan(state) ? state.logEnds : null
 }
 
 /** Describes the error that ended the scan. Returns null if there was none, or if it is already shown as a gap. */

@@ -3,6 +3,7 @@
 import { useEffect, useMemo } from 'react'
 import { appendColumnPaths } from '../../../../src-main/contract/fields/column-path.ts'
 import type { RecordField } from '../../../../src-main/contract/fields/record-field.ts'
+import { readsFromNewest } from '../../../../src-main/shared/fields/view-order.ts'
 import { addTerm, type QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
 import { useIsActiveTab } from '../../../bridge/active.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -156,7 +157,6 @@ export function useScan(
     const state = { ...runState, rows }
     const isRunning = state.phase.kind === 'running'
     const hasFailed = describeScanFailure(state) !== null || toScanCoverage(state).gaps.some(isFailedRead)
-    const isNewestFirst = request.start.kind === 'newest'
-    return { handle, id, request, state, rows, isRunning, hasFailed, isNewestFirst }
+    return { handle, id, request, state, rows, isRunning, hasFailed, isNewestFirst: readsFromNewest(request) }
   }, [handle, id, request, runState, rows])
 }

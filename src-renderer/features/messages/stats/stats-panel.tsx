@@ -103,7 +103,7 @@ function Content({ messages, target, onTarget, run }: StatsPanelProps) {
   const notes = [...(barFilters.length > 0 ? [texts.barFilters(barFilters.map(filterText))] : []), ...listNotes(stats)]
   // Narrows the message list to a bar of the time chart. The first and last bar may reach beyond the current range, so they are clamped.
   const narrowRange = (fromMs: number, untilMs: number) =>
-    reading.choose({
+    reading.chooseRange({
       ...reading.choice,
       kind: 'between',
       timestampMs: Math.max(fromMs, context.start.kind === 'time' ? context.start.timestampMs : 0),

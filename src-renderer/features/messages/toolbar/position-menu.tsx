@@ -1,6 +1,6 @@
 import { Popover } from 'radix-ui'
 import { memo, useState } from 'react'
-import { ChevronDown, RotateCw } from 'lucide-react'
+import { ChevronDown } from 'lucide-react'
 import { offsetText } from '../../../../src-main/shared/text/offset-text.ts'
 import { minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import { RangeFields } from '../../../common/time/range-fields.tsx'
@@ -11,7 +11,7 @@ import { openPage } from '../../../navigation/tabs.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { useNow } from '../../../widgets/display/states.tsx'
-import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
+import type { MessageReading } from '../reading/use-reading.ts'
 import { OffsetInput } from './offset-field.tsx'
 import { findRelativeTimes } from './relative-times.ts'
 import { parseTimeRange, positionText, type StartChoice } from './start-choice.ts'
@@ -22,36 +22,33 @@ import styles from './toolbar.module.css'
 
 const words = texts.toolbar
 
-interface PositionProps {
-  readonly choice: StartChoice
-  /** Reads the topic from the chosen position, even if the choice has not changed. */
-  readonly onChoose: (choice: StartChoice) => void
-}
-
-interface PositionMenuProps extends PositionProps {
+interface PositionMenuProps {
+  readonly reading: Pick<MessageReading, 'choice' | 'sorting' | 'isNewestFirst' | 'chooseRange' | 'chooseDirection'>
   /** Undefined for several topics, which cannot start at an offset. */
   readonly offsetSource: OffsetSource | undefined
-  readonly sorting: Sorting | null
-  /** Called with null to return to the default order. */
-  readonly onSort: (sorting: null) => void
 }
 
-const presets = ['newest', 'oldest', 'last-15m', 'last-1h', 'last-1d'] as const
+const directions = ['newest', 'oldest'] as const
+const presets = ['last-15m', 'last-1h', 'last-1d'] as const
 
-/** The menu that chooses where reading and searching start. It is memoized, because its parent renders whenever rows change. */
-export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorting, onSort, offsetSource }: PositionMenuProps) {
+/** The menu of the list's direction and range. It is memoized, because its parent renders whenever rows change. */
+export const PositionMenu = memo(function PositionMenu({ reading, offsetSource }: PositionMenuProps) {
+  const { choice, sorting, isNewestFirst } = reading
   const [isOpen, setOpen] = useState(false)
+  const isInTimeOrder = (sorting?.column ?? 'time') === 'time'
+  const shownDirection = isNewestFirst ? 'newest' : 'oldest'
+  const wholeKind = directions.find(kind => kind === choice.kind)
   const startText = positionText(choice, useTimeZone(), useNow(minuteMs))
-  const reorderedText = findReorderedText(choice, sorting)
-  const buttonText = reorderedText ?? startText
-  const choose = (next: StartChoice) => {
+  // `Newest first` would be wrong while the newest records are listed in another order.
+  const isReordered = wholeKind !== undefined && !(isInTimeOrder && wholeKind === shownDirection)
+  const buttonText = isReordered ? words.reordered[wholeKind] : startText
+  const chooseRange = (next: StartChoice) => {
     setOpen(false)
-    onChoose(next)
+    reading.chooseRange(next)
   }
-  const choosePreset = (kind: (typeof presets)[number]) => {
-    // `Newest first` and `Oldest first` promise an order, so they reset the user's sorting.
-    if (impliesOrder(kind)) onSort(null)
-    choose({ ...choice, kind })
+  const chooseDirection = (direction: (typeof directions)[number]) => {
+    setOpen(false)
+    reading.chooseDirection({ isNewestFirst: direction === 'newest' })
   }
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
@@ -63,37 +60,37 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content className={menuStyles.menu} sideOffset={4} align="start" collisionPadding={8} aria-label={words.start}>
-          <div className={menuStyles.presets}>
-            {presets.map(kind => (
+          <div className={styles.choices}>
+            {directions.map(direction => (
               <Button
-                key={kind}
-                isPressed={choice.kind === kind && reorderedText === undefined}
-                onClick={() => choosePreset(kind)}
+                key={direction}
+                isPressed={isInTimeOrder && direction === shownDirection}
+                onClick={() => chooseDirection(direction)}
               >
+                {words.starts[direction]}
+              </Button>
+            ))}
+          </div>
+          <div className={styles.choices}>
+            <Button isPressed={wholeKind !== undefined} onClick={() => chooseRange({ ...choice, kind: 'newest' })}>
+              {words.allRecords}
+            </Button>
+            {presets.map(kind => (
+              <Button key={kind} isPressed={choice.kind === kind} onClick={() => chooseRange({ ...choice, kind })}>
                 {words.starts[kind]}
               </Button>
             ))}
-            <Button tone="quiet" className={styles.refresh} onClick={() => choose(choice)}>
-              <RotateCw aria-hidden /> {words.refresh}
-            </Button>
           </div>
-          <StartFields choice={choice} onChoose={choose} onClose={() => setOpen(false)} offsetSource={offsetSource} />
+          <StartFields choice={choice} onChoose={chooseRange} onClose={() => setOpen(false)} offsetSource={offsetSource} />
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>
   )
 })
 
-const impliesOrder = (kind: StartChoice['kind']) => kind === 'newest' || kind === 'oldest'
-
-/** `Newest first` would be wrong while the rows are sorted differently, so the button then says `Newest records`. Likewise for oldest. */
-function findReorderedText({ kind }: StartChoice, sorting: Sorting | null): string | undefined {
-  if (sorting === null || !impliesOrder(kind)) return undefined
-  const isImpliedOrder = sorting.column === 'time' && sorting.descending === (kind === 'newest')
-  return isImpliedOrder ? undefined : words.reordered[kind]
-}
-
-interface StartFieldsProps extends PositionProps, Pick<PositionMenuProps, 'offsetSource'> {
+interface StartFieldsProps extends Pick<PositionMenuProps, 'offsetSource'> {
+  readonly choice: StartChoice
+  readonly onChoose: (choice: StartChoice) => void
   readonly onClose: () => void
 }
 

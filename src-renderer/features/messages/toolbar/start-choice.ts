@@ -3,7 +3,7 @@
 import type { TopicStart } from '../../../navigation/topic-address.ts'
 import { messagesPresetsMs } from '../../../navigation/route-range.ts'
 import { hasEndOffsets, type OffsetChoice, offsetText } from '../../../../src-main/shared/text/offset-text.ts'
-import { describeRange, parseTimes, type TypedTimes } from '../../../common/time/range-text.ts'
+import { describeRange, openStartMs, parseTimes, type TypedTimes } from '../../../common/time/range-text.ts'
 import type { RecordStart } from '../reading/read-context.ts'
 import { texts } from '../texts.ts'
 
@@ -25,6 +25,25 @@ export interface StartChoice {
   readonly typedTimes?: Readonly<Record<number, string>>
   /** The record to jump to, for the kind `record`. */
   readonly record: { readonly partition: number; readonly offset: number; readonly orNext?: true } | null
+  /** Whether a range of times or offsets is read from its end. For all records, `kind` says that. */
+  readonly fromNewest?: boolean | undefined
+}
+
+/** False for all records, and for the two kinds that are a position among them. */
+export const isRange = ({ kind }: StartChoice): boolean => !['newest', 'oldest', 'live', 'record'].includes(kind)
+
+export const isChoiceFromNewest = (choice: StartChoice): boolean =>
+  isRange(choice) ? choice.fromNewest === true : choice.kind === 'newest' || choice.kind === 'live'
+
+/** The same records, read from one of their ends. */
+export const readFromEnd = (choice: StartChoice, { fromNewest }: { readonly fromNewest: boolean }): StartChoice =>
+  isRange(choice) ? { ...choice, fromNewest } : { ...choice, kind: fromNewest ? 'newest' : 'oldest' }
+
+/** A range with one end opens there, since that is what the user is looking for. Any other opens at the top of the list's order. */
+export function openRange(choice: StartChoice, { isNewestFirst }: { readonly isNewestFirst: boolean }): StartChoice {
+  const hasOnlyStart = choice.kind === 'time' || (choice.kind === 'offset' && !hasEndOffsets(choice.offset))
+  const hasOnlyEnd = choice.kind === 'between' && choice.timestampMs === openStartMs
+  return readFromEnd(choice, { fromNewest: hasOnlyEnd || (isNewestFirst && !hasOnlyStart) })
 }
 
 /** `urlStart` is the start position in the page's URL, if it has one. */

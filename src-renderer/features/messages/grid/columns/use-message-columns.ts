@@ -117,8 +117,10 @@ function useFittedTable(input: ColumnsInput, rowFields: readonly string[]): Fitt
   const { context, formats, highlight, session, isLive } = input
   const storedCount = input.fields.length
   const profile = useProfile(input)
-  // The columns that the query names, and the sort column, are not hidden automatically.
-  const requiredIds = useSameContent([...useNamedColumns(input.setColumns?.hasMatches ? '' : input.query), input.sortedBy])
+  // The columns that the query or the range names, and the sort column, are not hidden automatically.
+  const queryIds = useNamedColumns(input.setColumns?.hasMatches ? '' : input.query)
+  const rangeIds = context.start.kind === 'offset' || context.start.kind === 'offsets' ? ['partition', 'offset'] : []
+  const requiredIds = useSameContent([...queryIds, ...rangeIds, input.sortedBy])
   const timeZone = useTimeZone()
   const nowMs = useNow(dateCheckIntervalMs)
   // The time column leaves out the date while all rows are from today.
