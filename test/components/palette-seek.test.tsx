@@ -1,17 +1,20 @@
 import { act, screen } from '@testing-library/react'
+import { useState } from 'react'
 import { expect, it } from 'vitest'
 import { setPaletteOpen } from '../../src-renderer/app/overlays.ts'
 import { Palette } from '../../src-renderer/app/palette/palette.tsx'
 import { addRecordSearch } from '../../src-renderer/app/palette/record-search.ts'
-import { useSeekActions } from '../../src-renderer/app/palette/use-seek-actions.ts'
-import { findActiveRoute, openPage } from '../../src-renderer/navigation/tabs.ts'
+import { useSeekActions } from '../../src-renderer/common/seek/use-seek-actions.ts'
+import { findActiveRoute, openPage, useActiveRoute } from '../../src-renderer/navigation/tabs.ts'
 import { foreignConnection, localConnection } from './harness/connections.ts'
 import { neverRespond } from './harness/fake-bridge.ts'
 import { renderComponent } from './harness/render.tsx'
 import { describeTopic, listTopics } from './harness/topics.ts'
 
 function Items({ text, connection = 'local' }: { readonly text: string; readonly connection?: string }) {
-  const seek = useSeekActions(connection, text)
+  const route = useActiveRoute()
+  const [nowMs] = useState(Date.now)
+  const seek = useSeekActions(connection, { text, defaultTopic: route?.kind === 'topic' ? route.topic : undefined, nowMs })
   const actions = addRecordSearch([], ['Manual', []], { connection, text, seek }).flatMap(([, items]) => items)
   return actions.map(({ label, hint, run }) => (
     <button key={label} type="button" onClick={run}>

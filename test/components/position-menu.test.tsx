@@ -24,7 +24,7 @@ function StatefulMenu({ initial }: { readonly initial?: Partial<ListState> }) {
     setList(before => ({ ...before, ...(typeof change === 'function' ? change(before) : change) }))
   const current = useReading(source, { list, changeList })
   useEffect(() => void (reading = current))
-  return <PositionMenu reading={current} offsetSource={source} />
+  return <PositionMenu reading={current} />
 }
 
 const getTrigger = () => screen.getByRole('button', { name: /^Start at/ })
@@ -81,12 +81,13 @@ it('starts at a different offset in each partition, and rejects a partition that
 })
 
 it.each([
-  ['2:412', 'orders'],
-  ['Cannot read partition refunds-2 at offset 412', 'refunds'],
-])('shows the record that %j names, and opens it', async (text, topic) => {
+  ['2:412', 'Offset', 'orders'],
+  ['Cannot read partition refunds-2 at offset 412', 'Offset', 'refunds'],
+  ['2025-06-01 14:00:00 ERROR Cannot read partition refunds-2 at offset 412', 'From', 'refunds'],
+])('shows the record that %j names in %s, and opens it', async (text, name, topic) => {
   const { user } = await renderComponent(<StatefulMenu />, responses)
   await user.click(getTrigger())
-  await user.click(screen.getByRole('textbox', { name: 'Offset' }))
+  await user.click(screen.getByRole('textbox', { name }))
   await user.paste(text)
   await screen.findByText(`Opens ${topic}-2 @ 412`)
   await user.keyboard('{Enter}')
@@ -129,10 +130,11 @@ it('applies what was typed, or says what it rejects', async () => {
   const secondHour = 'From 2025-10-26 02:10:00 UTC+01:00'
   expect(await show({ From: '2025-10-26T01:10:00Z' })).toBe(secondHour)
   expect(await show({})).toBe(secondHour)
-  expect(await show({ Offset: '9:5' })).toBe('orders has only 3 partitions, so there is no partition 9')
-  expect(await show({ Offset: 'invoices-1@5' })).toBe('this cluster has no topic invoices')
-  expect(await show({ Offset: '0:5, 1:7' })).toBe('From 0:5 1:7')
-  expect(await show({ Offset: '10..19' })).toBe('Offsets 0:10..19 1:10..19 2:10..19')
+  expect(await show({ Offset: '9:5' })).toContain('orders has only 3 partitions, so there is no partition 9')
+  expect(await show({ Offset: 'invoices-1@5' })).toContain('this cluster has no topic invoices')
+  expect(await show({ Offset: '', From: '2025-06-01 14:00:00 ERROR invoices-1@5' })).toContain('has no topic invoices')
+  expect(await show({ From: '', Offset: '0:5, 1:7' })).toBe('From 0:5 1:7')
+  expect(await show({ Offset: '10..19' })).toBe('Offsets 0:10..19 1:10..19')
   expect(await show({ Offset: '39' })).toBe('From offset 39')
   expect(await show({ Offset: '40', From: '14:00' })).toBe('Enter times or an offset, not both')
   expect(await show({ Offset: '39', From: '2025-06-01' })).toBe('From 2025-06-01 00:00:00')

@@ -36,6 +36,8 @@ export interface SeekTarget {
   readonly time: SeekTime | undefined
   /** Why something that the text names is not a target, such as an unknown topic. */
   readonly problems: readonly string[]
+  /** Whether the text names an offset, even one that is only a problem. */
+  readonly namesPosition: boolean
   /** Whether one of the problems is a topic that the cluster lacks. */
   readonly lacksTopic: boolean
   /** Why the text is not a time, for a caller that expects a target. */
@@ -44,7 +46,15 @@ export interface SeekTarget {
 
 /** Longer text is a whole log, and no longer points anywhere. A stack trace of 200 lines has about 20,000 characters. */
 const textCharsMax = 50_000
-const noTarget: SeekTarget = { positions: [], ranges: [], guesses: [], time: undefined, problems: [], lacksTopic: false }
+const noTarget: SeekTarget = {
+  positions: [],
+  ranges: [],
+  guesses: [],
+  time: undefined,
+  problems: [],
+  namesPosition: false,
+  lacksTopic: false,
+}
 const noSuchTopic = 'this cluster has no topic'
 
 export function parseSeekTarget(text: string, context: SeekContext): SeekTarget {
@@ -72,6 +82,7 @@ export function parseSeekTarget(text: string, context: SeekContext): SeekTarget 
     guesses: listDistinct(guesses),
     time,
     problems: [...new Set(problems)],
+    namesPosition: named.positions.length > 0,
     lacksTopic: problems.some(it => it.includes(noSuchTopic)),
     timeProblem,
   }

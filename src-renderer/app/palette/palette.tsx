@@ -6,7 +6,7 @@ import { Star } from 'lucide-react'
 import { Dialog as Radix } from 'radix-ui'
 import { useConnections } from '../../common/cluster/connections.ts'
 import { prepareWorker } from '../../common/records/prepare-worker.ts'
-import { useTabs } from '../../navigation/tabs.ts'
+import { useActiveRoute, useTabs } from '../../navigation/tabs.ts'
 import { useCurrentConnection } from '../current-connection.ts'
 import { setPaletteOpen, useOverlays } from '../overlays.ts'
 import { type Action, findLinkAction } from './palette-actions.ts'
@@ -20,7 +20,7 @@ import {
 import { SendSavedRecordDialog } from './saved-record-actions.tsx'
 import { texts } from '../texts.ts'
 import { useManualActions } from './use-manual-actions.ts'
-import { useSeekActions } from './use-seek-actions.ts'
+import { describeSeekProblems, useSeekActions } from '../../common/seek/use-seek-actions.ts'
 import { bestFirst } from './word-match.ts'
 import styles from './palette.module.css'
 import { Name } from '../../widgets/display/name.tsx'
@@ -131,7 +131,10 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
       : bestFirst(isPasted ? [] : [...sections, tabSection], name)
   // The manual is not ranked with the rest, so that its late results never change what Enter does.
   const manualSection = [paletteTexts.manual, useManualActions(name)] as const
-  const seek = useSeekActions(connection, link === undefined ? text : '')
+  const route = useActiveRoute()
+  const defaultTopic = route?.kind === 'topic' && route.connection === connection ? route.topic : undefined
+  const [nowMs] = useState(Date.now)
+  const seek = useSeekActions(connection, { text: link === undefined ? text : '', defaultTopic, nowMs })
   const shownSections: readonly PaletteSection[] =
     link === undefined
       ? addRecordSearch(matchingSections, manualSection, { connection, text, seek })
@@ -147,7 +150,7 @@ function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
       />
       {seek.problems.length > 0 && (
         <p role="status" className={`warn ${styles.problem}`}>
-          {paletteTexts.cannotSeek(seek.problems.slice(0, 3).join('; '))}
+          {describeSeekProblems(seek.problems)}
         </p>
       )}
       <Command.List>

@@ -3,7 +3,7 @@ import { findInAllTopicsLabel, searchAllTopics, toValueQuery } from '../../commo
 import { texts } from '../texts.ts'
 import type { Action } from './palette-actions.ts'
 import type { PaletteSection } from './palette-sections.ts'
-import type { SeekActions } from './use-seek-actions.ts'
+import type { SeekActions } from '../../common/seek/use-seek-actions.ts'
 import { isNamedBy, looksLikeId } from './word-match.ts'
 
 /** A URL, a URN or Base64, which a query would read as a condition. */

@@ -18,6 +18,8 @@ export interface Suggestion {
   /** The whole query once the suggestion is accepted, and the position of the caret in it. */
   readonly text: string
   readonly caret: number
+  /** Called in place of changing the query. */
+  readonly run?: () => void
 }
 
 const suggestionsMax = 50

@@ -1,6 +1,16 @@
 // The search box for records. It takes a query such as `status:PAID`, suggests fields and values while the user types, and shows syntax
 // errors in a dropdown. It only edits the query. Running it is up to the caller.
-import { memo, type MouseEvent, type ReactNode, type RefObject, useId, useMemo, useRef, useState } from 'react'
+import {
+  type ClipboardEvent,
+  memo,
+  type MouseEvent,
+  type ReactNode,
+  type RefObject,
+  useId,
+  useMemo,
+  useRef,
+  useState,
+} from 'react'
 import { flushSync } from 'react-dom'
 import { CaseSensitive, CircleHelp, Search, X } from 'lucide-react'
 import { Popover } from 'radix-ui'
@@ -32,6 +42,9 @@ export interface QueryBoxProps {
   readonly onClear?: () => void
   /** Called for ↓ while no suggestions are shown. In a wrapped query, only at its end. */
   readonly onArrowDown?: () => void
+  readonly onPaste?: (event: ClipboardEvent<HTMLTextAreaElement>) => void
+  /** Listed in place of the completions. */
+  readonly offers?: Suggestions | undefined
   /** The records whose fields and values are suggested. */
   readonly rows?: readonly RecordRow[]
   /** The topic whose schema supplies further fields. */
@@ -51,12 +64,17 @@ export function QueryBox(props: QueryBoxProps) {
   const input = props.inputRef ?? ownRef
   const [focus, setFocus] = useState<'never-focused' | 'focused' | 'blurred'>('never-focused')
   // Finding the schema reads records, so wait until the box first gets the focus.
-  const suggestions = useSuggestions(rows, focus === 'never-focused' ? undefined : props.source)
+  const completions = useSuggestions(rows, focus === 'never-focused' ? undefined : props.source)
+  const suggestions = props.offers ?? completions
   const parsed = useMemo(() => parseQuery(value.text), [value.text])
   const problem = parsed.error ? capitalizeError(parsed.error.message) : undefined
   const isListOpen = suggestions.options.length > 0
   // A suggestion has the whole query with the completion inserted, and the new position of the caret.
-  const accept = ({ text, caret }: Suggestion) => {
+  const accept = ({ text, caret, run }: Suggestion) => {
+    if (run !== undefined) {
+      completions.close()
+      return run()
+    }
     // The new text must be in the DOM before the caret can be set.
     flushSync(() => onChange({ ...value, text }))
     input.current?.setSelectionRange(caret, caret)
@@ -86,8 +104,9 @@ export function QueryBox(props: QueryBoxProps) {
               parsed={parsed}
               onChange={(text, caret) => {
                 onType({ ...value, text })
-                suggestions.open(text, caret)
+                completions.open(text, caret)
               }}
+              onPaste={props.onPaste}
               onKeyDown={event =>
                 handleQueryKey(event, { suggestions, accept, text: value.text, isValid: problem === undefined }, props)
               }
@@ -139,7 +158,7 @@ const Dropdown = ({ id, suggestions: { options, activeIndex }, problem, onAccept
       {options.length === 0 && problem}
       {options.map((option, index) => (
         <div
-          key={option.label}
+          key={`${option.label} ${option.example}`}
           id={`${id}-${index}`}
           ref={index === activeIndex ? scrollIntoView : undefined}
           role="option"
@@ -150,7 +169,7 @@ const Dropdown = ({ id, suggestions: { options, activeIndex }, problem, onAccept
         >
           <span className="cut">{option.label}</span>
           <span className={classes(controls.itemHint, 'cut')}>{option.example}</span>
-          {index === findIndexForTab(activeIndex) && <kbd aria-hidden>Tab</kbd>}
+          {index === findIndexForTab(activeIndex) && <kbd aria-hidden>{option.run === undefined ? 'Tab' : 'Enter'}</kbd>}
         </div>
       ))}
     </Popover.Content>

@@ -15,6 +15,9 @@ interface RangeFieldsProps {
   readonly current: TypedTimes
   /** Returns why the times are invalid, or null once they are applied. */
   readonly onApply: (times: TypedTimes) => string | null
+  readonly onFromText?: (text: string) => void
+  /** Shown in place of the start time, if the text in From means something else. */
+  readonly fromPreview?: ReactNode
   /** Further fields of the same form. */
   readonly renderMore?: ((submit: () => void) => ReactNode) | undefined
 }
@@ -22,7 +25,7 @@ interface RangeFieldsProps {
 const fields = ['from', 'until'] as const
 
 /** The fields for a start time and an end time, which are applied together. */
-export function RangeFields({ current, onApply, renderMore }: RangeFieldsProps) {
+export function RangeFields({ current, onApply, onFromText, fromPreview, renderMore }: RangeFieldsProps) {
   const chosenZone = usePreferences(state => state.preferences.timeZone)
   const [editedTexts, setEditedTexts] = useState<Partial<TypedTimes>>({})
   const [problem, setProblem] = useState<string | null>(null)
@@ -39,6 +42,8 @@ export function RangeFields({ current, onApply, renderMore }: RangeFieldsProps) 
     // Separate ends let a saved view keep those that are relative.
     setProblem(onApply(range === undefined || 'problem' in range ? nextTimes : range))
   }
+  const explains = (field: keyof TypedTimes): boolean =>
+    fromPreview === undefined && (times[field] !== '' || (hasRange && parseEnds(times, zone, nowMs).end !== undefined))
   return (
     <>
       {fields.map(field => (
@@ -48,15 +53,17 @@ export function RangeFields({ current, onApply, renderMore }: RangeFieldsProps) 
             label={texts[field]}
             text={times[field]}
             // Shows beside the field how its text was parsed.
-            explains={times[field] !== '' || (hasRange && parseEnds(times, zone, nowMs).end !== undefined)}
+            explains={explains(field)}
             // The end is parsed relative to the start, as in `yesterday 13:00` to `14:05`.
             parse={atMs => parseEnds(times, zone, atMs)[field === 'from' ? 'start' : 'end']}
             onText={text => {
               setProblem(null)
               setEditedTexts({ ...editedTexts, [field]: text })
+              if (field === 'from') onFromText?.(text)
             }}
             onApply={text => apply({ ...times, [field]: text })}
           />
+          {field === 'from' && fromPreview}
         </div>
       ))}
       {renderMore && (

@@ -183,16 +183,9 @@ interface ToolbarProps {
 
 function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle }, followDraft, onArrowDown }: ToolbarProps) {
   const { reading, formats } = messages
-  const { connection } = page
-  const topic = 'topics' in page ? undefined : page.topic
-  const { partitions } = reading
-  const offsetSource = useMemo(
-    () => (topic === undefined ? undefined : { connection, topic, partitions }),
-    [connection, topic, partitions],
-  )
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
-      <PositionMenu reading={reading} offsetSource={offsetSource} />
+      <PositionMenu reading={reading} />
       <SearchField messages={messages} followDraft={followDraft} onArrowDown={onArrowDown} />
       <ViewMenu reading={reading} formats={formats} columns={columns} />
       <ViewsMenu page={page} messages={messages} columns={columns} />

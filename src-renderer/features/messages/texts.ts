@@ -26,7 +26,8 @@ export const texts = {
     fromOffsets: (offsets: string) => `From ${offsets}`,
     offset: 'Offset',
     opensRecord: (position: string) => `Opens ${position}`,
-    badOffset: 'Correct the offset above',
+    orRecord: (position: string) => `or ${position}`,
+    badPosition: 'Correct the position above',
     timeOrOffset: 'Enter times or an offset, not both',
     offsetsHelp: { placeholder: '1200 or 0:1200 3:88412', title: 'One offset for all partitions, or one for each' },
     startOffsetHelp: {

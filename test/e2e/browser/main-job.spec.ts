@@ -2,7 +2,7 @@
 import { expect, type Page, test } from '@playwright/test'
 import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/app/serve-process.ts'
 import { commitOffsets, createTestKafka, createTopics } from '../../helpers/clients/kafkajs-client.ts'
-import { inspector, messagesTable, openWorkbench, workbench } from '../../helpers/app/browser-workbench.ts'
+import { inspector, messagesTable, queryInput, openWorkbench, workbench } from '../../helpers/app/browser-workbench.ts'
 
 const topic = 'orders'
 const group = 'billing'
@@ -84,6 +84,18 @@ test('browses a topic, seeks by time, inspects a record, and charts the lag of a
     await expect(messagesTable(page).getByText('order-400')).toBeVisible()
     await expect(messagesTable(page).getByText('order-402')).toBeVisible()
     await expect(messagesTable(page).getByRole('row', { selected: true })).toContainText('order-401')
+  })
+
+  await test.step('paste an error into the search box', async () => {
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await page.evaluate(() =>
+      navigator.clipboard.writeText('ERROR Skipping "record: orders-0@7\n\tat Billing.run(Billing.java:12)'),
+    )
+    await queryInput(page).press('ControlOrMeta+v')
+    await expect(page.getByRole('option')).toHaveText([/^orders-0 @ 7/, /^Search for this text/])
+    await page.keyboard.press('Enter')
+    await expect(inspector(page)).toContainText('"number": 14')
+    await expect(queryInput(page)).toHaveValue('')
   })
 
   await test.step('reverse a whole range, and keep the direction in the next one', async () => {

@@ -13,6 +13,7 @@ import { cancelScan } from './scan-runs.ts'
 import { countMatches, computePlannedProgress, hasSkippedTopics, type ScanState, totals } from './scan-state.ts'
 import { listRecentSearches, shortenLabel, toTopicKey, useSearchHistory } from './search-history.ts'
 import { canSearch, mustWaitForEnter } from './search.ts'
+import { usePasteOffers } from './use-paste-offers.ts'
 import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
 import { type FollowDraft, useTypedDraft } from './use-typed-draft.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
@@ -46,6 +47,8 @@ export function SearchField({ messages, followDraft, onArrowDown }: SearchFieldP
     flushSync(flush)
     latest.current.onArrowDown()
   }
+  const clear = () => apply({ ...draft, text: '' })
+  const pasted = usePasteOffers(context, { search: () => submit(draft), clear })
   const isSet = 'topics' in context
   const input = useRef<HTMLTextAreaElement>(null)
   useCommands({ find: () => input.current?.select() })
@@ -60,10 +63,15 @@ export function SearchField({ messages, followDraft, onArrowDown }: SearchFieldP
       placeholder={isSet ? 'Search for an ID, words or field:value' : labels.placeholder}
       value={draft}
       onChange={apply}
-      onType={type}
+      onType={next => {
+        pasted.onEdit()
+        type(next)
+      }}
+      onPaste={pasted.onPaste}
+      offers={pasted.offers}
       onBlur={onBlur}
       onSubmit={() => submit(draft)}
-      onClear={() => apply({ ...draft, text: '' })}
+      onClear={clear}
       onArrowDown={moveToRows}
       rows={loadedRows}
       source={isSet ? undefined : context}

@@ -7,6 +7,7 @@ export const texts = {
     options: 'Search options',
     placeholder: 'Search for words or field:value',
     start: 'Search',
+    searchForText: 'Search for this text',
     startHint: 'Search the topic from the start position (Enter)',
     stop: 'Stop',
     recent: 'Recent searches',

@@ -7,7 +7,7 @@ import styles from './toolbar.module.css'
 
 const words = texts.toolbar
 
-export interface OffsetLimits {
+interface OffsetLimits {
   /** Undefined while it is unknown. */
   readonly partitionCount: number | undefined
   /** The partitions that are being read, to which a range such as `10..19` applies. Null means all. */
@@ -33,7 +33,7 @@ interface OffsetInputProps {
   /** What the field accepts. */
   readonly help: { readonly placeholder: string; readonly title: string }
   readonly text: string
-  readonly problem: string | undefined
+  readonly problem?: string | undefined
   readonly onText: (text: string) => void
   readonly onEnter: () => void
 }

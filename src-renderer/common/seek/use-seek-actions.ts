@@ -1,5 +1,5 @@
-// The palette's items for a text that names records or a time.
-import { useMemo, useState } from 'react'
+// Where a text that names records or a time can lead. The palette, the search box and the start menu all offer these.
+import { useMemo } from 'react'
 import type { TopicDetail } from '../../../src-main/contract/views/topics.ts'
 import type { PartitionCounts } from '../../../src-main/shared/seek/position-tokens.ts'
 import {
@@ -11,33 +11,47 @@ import {
 import { offsetText } from '../../../src-main/shared/text/offset-text.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { recallPartitionCounts, toPartitionCounts, useTopicSummaries } from '../../bridge/use-topics.ts'
-import { useConnections } from '../../common/cluster/connections.ts'
-import { describeRange } from '../../common/time/range-text.ts'
-import { positionName } from '../../common/topics/partition-name.ts'
+import { useConnections } from '../cluster/connections.ts'
+import { describeRange } from '../time/range-text.ts'
+import { positionName } from '../topics/partition-name.ts'
 import type { Route } from '../../navigation/pages.ts'
 import { toInspectorRoute } from '../../navigation/record-route.ts'
-import { useActiveRoute } from '../../navigation/tabs.ts'
+import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { texts } from '../texts.ts'
-import { type Action, navigateAction } from './palette-actions.ts'
 
-export interface SeekActions {
-  readonly records: readonly Action[]
-  /** Records that the text may not mean, or that are on another connection. They must never be the default choice. */
-  readonly alternatives: readonly Action[]
-  readonly time: Action | undefined
-  readonly problems: readonly string[]
+export interface SeekAction {
+  readonly label: string
+  readonly hint: string
+  readonly run: () => void
 }
 
-const noActions: SeekActions = { records: [], alternatives: [], time: undefined, problems: [] }
+const navigateAction = (name: Omit<SeekAction, 'run'>, route: Route): SeekAction => ({ ...name, run: () => openPage(route) })
 
-export function useSeekActions(connection: string | null, text: string): SeekActions {
+export interface SeekActions {
+  readonly records: readonly SeekAction[]
+  /** Records that the text may not mean, or that are on another connection. They must never be the default choice. */
+  readonly alternatives: readonly SeekAction[]
+  readonly time: SeekAction | undefined
+  readonly problems: readonly string[]
+  readonly namesPosition: boolean
+}
+
+const noActions: SeekActions = { records: [], alternatives: [], time: undefined, problems: [], namesPosition: false }
+
+interface SeekRequest {
+  readonly text: string
+  /** The topic on screen. */
+  readonly defaultTopic: string | undefined
+  readonly nowMs: number
+}
+
+export const describeSeekProblems = (problems: readonly string[]): string =>
+  `Cannot go there: ${problems.slice(0, 3).join('; ')}.`
+
+export function useSeekActions(connection: string | null, { text, defaultTopic, nowMs }: SeekRequest): SeekActions {
   const summaries = useTopicSummaries(connection)
   const topics = useMemo(() => summaries && toPartitionCounts(summaries), [summaries])
-  const route = useActiveRoute()
-  const defaultTopic = route?.kind === 'topic' && route.connection === connection ? route.topic : undefined
   const timeZone = useTimeZone()
-  const [nowMs] = useState(Date.now)
   const target = useMemo(
     () =>
       topics === undefined || text.trim() === '' ? undefined : parseSeekTarget(text, { topics, defaultTopic, timeZone, nowMs }),
@@ -57,13 +71,14 @@ export function useSeekActions(connection: string | null, text: string): SeekAct
     const absent = positions.filter(it => narrowToPartitions(it, detail).length === 0)
     const inOpenTopic = listActions(guesses.filter(it => it.topic === defaultTopic))
     return {
+      namesPosition: target.namesPosition,
       records: listActions([...positions, ...ranges, ...guesses.filter(it => it.topic !== defaultTopic)]),
-      alternatives: [...elsewhere, ...inOpenTopic.map(it => ({ ...it, hint: texts.palette.inOpenTopic }))],
+      alternatives: [...elsewhere, ...inOpenTopic.map(it => ({ ...it, hint: 'if the open topic is meant' }))],
       time:
         time && buildTimeAction(connection, time, describeRange({ fromMs: time.fromMs, toMs: time.untilMs }, timeZone, nowMs)),
       problems: [
         ...(guesses.length === 0 || lacksTopic ? problems : []),
-        ...absent.map(it => texts.palette.noSuchOffset(it.topic, it.offset)),
+        ...absent.map(it => `no partition of ${it.topic} has offset ${it.offset}`),
       ],
     }
   }, [connection, topics, target, detail, elsewhere, defaultTopic, timeZone, nowMs])
@@ -73,7 +88,7 @@ export function useSeekActions(connection: string | null, text: string): SeekAct
  * Lists the records in topics that only other connections have. A paste never connects to an external cluster, so this uses the topics that
  * are already known. `ownTopics` is undefined if there is nothing to find.
  */
-function useRecordsElsewhere(connection: string | null, text: string, ownTopics: PartitionCounts | undefined): Action[] {
+function useRecordsElsewhere(connection: string | null, text: string, ownTopics: PartitionCounts | undefined): SeekAction[] {
   const connections = useConnections(state => state.connections)
   const localId = connections.find(it => it.kind === 'local')?.id
   const localTopics = useTopicSummaries(ownTopics === undefined ? null : (localId ?? null))
@@ -90,7 +105,7 @@ function useRecordsElsewhere(connection: string | null, text: string, ownTopics:
       })
       return [...positions, ...ranges, ...guesses]
         .filter(it => !ownTopics.has(it.topic))
-        .map(it => ({ ...buildPositionAction(id, it, topics), hint: texts.palette.onConnection(name) }))
+        .map(it => ({ ...buildPositionAction(id, it, topics), hint: `on ${name}` }))
     })
   }, [connection, connections, localId, localTopics, ownTopics, text])
 }
@@ -107,25 +122,25 @@ function narrowToPartitions(position: SeekPosition, detail: TopicDetail | undefi
 }
 
 /** A single record opens in the inspector, and anything else as a list. */
-function buildPositionAction(connection: string, position: SeekPosition, topics: PartitionCounts): Action {
+function buildPositionAction(connection: string, position: SeekPosition, topics: PartitionCounts): SeekAction {
   const { topic, partition, offset, untilOffset } = position
   if (partition !== null && untilOffset === undefined) {
     const record = { topic, partition, offset }
-    return navigateAction({ label: positionName(record), hint: texts.palette.record }, toInspectorRoute(connection, record))
+    return navigateAction({ label: positionName(record), hint: 'record' }, toInspectorRoute(connection, record))
   }
   const partitions = partition === null ? Array.from({ length: topics.get(topic) ?? 0 }, (_, index) => index) : [partition]
   const offsets = partitions.map(it => ({ partition: it, offset, untilOffset: untilOffset ?? offset + 1 }))
   const shown = { start: 'offset', offset: offsetText({ kind: 'offsets', offsets }) }
   const route: Route = { kind: 'topic', connection, topic, view: 'messages', shown }
-  return navigateAction({ label: formatSeekPosition(position), hint: texts.palette.range }, route)
+  return navigateAction({ label: formatSeekPosition(position), hint: 'records' }, route)
 }
 
-function buildTimeAction(connection: string, { topic, fromMs, untilMs, note }: SeekTime, label: string): Action {
+function buildTimeAction(connection: string, { topic, fromMs, untilMs, note }: SeekTime, label: string): SeekAction {
   const shown = untilMs === null ? { start: 'time', timestampMs: fromMs } : { start: 'between', timestampMs: fromMs, untilMs }
   const route: Route =
     topic === undefined
       ? { kind: 'messages', connection, topics: { kind: 'all' }, shown }
       : { kind: 'topic', connection, topic, view: 'messages', shown }
-  const scope = texts.palette.recordsOf(topic)
+  const scope = `records of ${topic ?? 'all topics'}`
   return navigateAction({ label, hint: note === null ? scope : `${scope}; ${note}` }, route)
 }
