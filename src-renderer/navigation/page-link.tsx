@@ -1,4 +1,5 @@
 import type { MouseEvent, ReactNode } from 'react'
+import { classes } from '../widgets/classes.ts'
 import { detectKeyPlatform } from '../widgets/input/commands.ts'
 import type { Route } from './pages.ts'
 import { openInNewTab, openPage } from './tabs.ts'
@@ -10,6 +11,8 @@ export interface PageLinkProps {
   readonly title?: string
   /** The accessible name, if the text is split over several elements. */
   readonly label?: string
+  /** Underlined only on hover and focus, for a column that is full of links. */
+  readonly isQuiet?: boolean
   /** Lets a dialog close when its link is followed. */
   readonly onOpen?: () => void
 }
@@ -21,7 +24,7 @@ export const wantsNewTab = ({ button, ctrlKey, metaKey }: Pick<MouseEvent, 'butt
   button === middleButton || (button === 0 && (detectKeyPlatform().isMac ? metaKey : ctrlKey))
 
 /** A link to a page. In a list, the click does not propagate to the row. */
-export function PageLink({ route, children, title, label, onOpen }: PageLinkProps) {
+export function PageLink({ route, children, title, label, isQuiet = false, onOpen }: PageLinkProps) {
   const open = (event: MouseEvent) => {
     event.stopPropagation()
     onOpen?.()
@@ -31,7 +34,7 @@ export function PageLink({ route, children, title, label, onOpen }: PageLinkProp
   return (
     <button
       type="button"
-      className={styles.link}
+      className={classes(styles.link, isQuiet && styles.quiet)}
       title={title}
       aria-label={label}
       onClick={open}

@@ -2,9 +2,11 @@ import type { TimelineEvent, TimelineKind } from '../../src-main/contract/views/
 import type { Route } from '../navigation/pages.ts'
 import type { TopicView } from '../navigation/topic-address.ts'
 import type { StoragePart } from '../navigation/storage-part.ts'
+import { formatSeekPosition } from '../../src-main/shared/seek/seek-target.ts'
+import { toInspectorRoute } from '../navigation/record-route.ts'
 
 export interface SubjectLink {
-  readonly kind: 'topic' | 'group' | 'broker' | 'transaction'
+  readonly kind: 'topic' | 'group' | 'broker' | 'transaction' | 'record'
   readonly name: string
   readonly route: Route
 }
@@ -22,7 +24,7 @@ const topicViews: Readonly<Partial<Record<TimelineKind, TopicView>>> = {
 const topicsMax = 5
 
 /**
- * Returns links to the group, transaction, topics and broker that a timeline event is about, most important first. Where possible, they
+ * Returns links to the group, transaction, topics, record and broker that a timeline event is about, most important first. Where possible, they
  * point to the exact transaction, rebalance, partition or segment.
  */
 export function subjectLinks(connection: string, event: TimelineEvent): SubjectLink[] {
@@ -32,6 +34,7 @@ export function subjectLinks(connection: string, event: TimelineEvent): SubjectL
     ...(group === null ? [] : [groupLink(connection, group, event)]),
     ...(transactionalId === null ? [] : [transactionLink(connection, transactionalId, event)]),
     ...[...topics].slice(0, topicsMax).map(name => topicLink(connection, name, event)),
+    ...listRecordLinks(connection, event),
     ...(brokerId === null
       ? []
       : [
@@ -52,6 +55,12 @@ const transactionLink = (connection: string, transactionalId: string, event: Tim
   name: transactionalId,
   route: { kind: 'transactions', connection, chosen: { transactionalId, atMs: getEndMs(event) } },
 })
+
+function listRecordLinks(connection: string, { topic, partition, offset }: TimelineEvent): SubjectLink[] {
+  if (topic === null || partition === null || offset === null) return []
+  const position = { topic, partition, offset }
+  return [{ kind: 'record', name: formatSeekPosition(position), route: toInspectorRoute(connection, position) }]
+}
 
 function topicLink(connection: string, name: string, event: TimelineEvent): SubjectLink {
   const view = topicViews[event.kind] ?? 'partitions'

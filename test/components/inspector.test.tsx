@@ -240,6 +240,7 @@ it('leads with the cause of a dead letter, and says how to replay it on a read-o
   await renderDeadLetter('staging')
   await screen.findByText(/^May have been replayed to payments/)
   await expectText('region', 'Dead letter', 'UnknownCurrencyException: No such currencyFailed in billing, from payments-3 @ 682')
+  screen.getByRole('button', { name: 'payments-3 @ 682' })
   await expectText('region', 'Dead letter', 'Choose “Allow changes”')
   expect([isDisabled('Replay…'), isDisabled('Edit and replay…')]).toEqual([true, true])
   expect(screen.queryByRole('button', { name: 'Edit and resend' })).toBeNull()

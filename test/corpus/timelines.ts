@@ -60,7 +60,7 @@ const crashLoop = (name: string, program: string): Incident => ({
   name,
   cause: 'The consumer crashes on an invalid record, and is restarted after 45 s.',
   // The valid records of the other partitions are redelivered too, and must not be blamed.
-  explainedBy: /^(poison|odd)-record: [^.]*(offset \d+ of orders-0|another format)/,
+  explainedBy: /^(poison|odd)-record: [^.]*(orders-0 @ \d+|another format)/,
   symptoms: ['member-gone', 'group-stopped'],
   onset: /crashed/,
   // A single crash says nothing about the record.

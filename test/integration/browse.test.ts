@@ -350,11 +350,8 @@ describe('poison records', () => {
   const mockPayments = () => mockRegistry([{ id: 1, schema }])
 
   it.each([
-    [
-      'broken',
-      '2 of these records are poison records. The first is in broken, partition 0, at offset 200. The value is not valid JSON',
-    ],
-    ['truncated', '1 of these records is a poison record, in truncated, partition 0, at offset 200. The value does not match'],
+    ['broken', '2 of these records are poison records. The first is broken-0 @ 200. The value is not valid JSON'],
+    ['truncated', '1 of these records is a poison record: truncated-0 @ 200. The value does not match'],
   ])('in %s get one note, and the same field as with is:poison', async (topic, note) => {
     const words = ['browse', topic, '--registry', (await mockPayments()).url]
     const { stdout: listed } = await runHere([...words, '--json', '--query', 'is:poison'])

@@ -234,7 +234,7 @@ describe('produce', () => {
     expect(await run('import - --topic produced -c staging --whole-value', pipe('{"id":4}\n'))).toMatchObject({ status: 0 })
     expect(await run(produce, pipe('{"id":5}\n{"id":\n{"id":6}\n'))).toEqual({
       status: 1,
-      stdout: 'Produced 1 record to produced, partition 0, offset 5.\n',
+      stdout: 'Produced 1 record to produced-0 @ 5.\n',
       stderr: expect.stringMatching(/^line 2: not JSON.* 1 record was produced, and line 2 is the first that is missing/),
     })
     expect((await readValues('produced')).map(it => it.id)).toEqual([1, 2, 2, 3, 4, 5])

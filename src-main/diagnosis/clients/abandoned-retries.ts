@@ -4,13 +4,14 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../broker-core/traffic/consuming/consumed-topics.ts'
 import type { RepeatCounts } from '../../../broker-core/traffic/consuming/repeat-log.ts'
 import type { ProducedTopic } from '../../../broker-core/traffic/producing/produced-topics.ts'
-import { formatCount, plural } from '../../shared/text/numbers.ts'
+import { plural } from '../../shared/text/numbers.ts'
 import type { Draft } from '../finding.ts'
 import { identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, clientDraft, listCommitted } from './client-context.ts'
 import { autoCommitDelayMs, hasCommittedPast, measureIntervalMs, repeatsMin } from './retry-loops.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** The redeliveries of one offset to a consumer that has kept running. */
 interface Retry extends RepeatCounts {
@@ -134,7 +135,7 @@ function describeRetries({ clientOf }: ClientContext, allRetries: readonly Commi
     // A first attempt in the middle of a batch is not counted, and a prefetch is.
     sentence: `${groupId} tried a record of ${topic} about ${plural(times + 1, 'time')}, then committed past it.`,
     evidence: joinSentences(
-      `Offset ${formatCount(offset)} of ${topic}-${partition} was redelivered for ${formatSeconds(lastMs - sinceMs)}, and no dead-letter record was found.`,
+      `${formatSeekPosition({ topic, partition, offset })} was redelivered for ${formatSeconds(lastMs - sinceMs)}, and no dead-letter record was found.`,
       signOfDrop ?? 'The brokers cannot see whether the last attempt succeeded.',
       retries.length > 1 && `The same happened to at least ${plural(retries.length - 1, 'earlier record')}.`,
     ),

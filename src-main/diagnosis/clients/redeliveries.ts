@@ -1,6 +1,6 @@
 // Reports groups that receive the same record again and again, as they do when the application fails on it (a poison pill).
-// Example: billing has committed offset 42 of orders-0, and its consumer has restarted and fetched offset 42 five more times.
-// That is a retry loop, and gives the finding "billing keeps retrying offset 42 of orders-0."
+// Example: billing has committed orders-0 @ 42, and its consumer has restarted and fetched offset 42 five more times.
+// That is a retry loop, and gives the finding "billing keeps retrying orders-0 @ 42."
 //
 // A check returns *drafts*, which are later turned into findings. A draft with `harm` becomes a problem. One without becomes a risk, and
 // its `harmless` text says when to ignore it. Drafts with the same `id` and `sharedCause` are merged.
@@ -17,6 +17,7 @@ import { estimateRepeatWithinMs, notRecovered, type Recovery } from '../lifetime
 import { formatSeconds, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, clientDraft, listGroupOffsets, rowsOfGroup } from './client-context.ts'
 import { autoCommitDelayMs, findRetryLoops, intentionalRepeatsMax, repeatsMin, type RetryLoop } from './retry-loops.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** Reports one retry loop for each group and topic: the first that is a problem, or else the first that is a risk. */
 export const checkPoisonRecords: Check = context => {
@@ -80,16 +81,18 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
   const hasSignOfFailure = loop.keepsRestarting || certainCause !== undefined
   const isTooFrequentForDelaying = redeliveryCount >= intentionalRepeatsMax
   const isFailing = hasSignOfFailure || isTooFrequentForDelaying
-  const retried = oddRecord === undefined || oddRecord.offset === offset ? 'offset' : 'the records from offset'
+  const isFirstRecordSuspect = oddRecord === undefined || oddRecord.offset === offset
+  const position = formatSeekPosition({ topic, partition, offset })
+  const retried = isFirstRecordSuspect ? position : `the records from ${position}`
   // Skipping a later record would also skip those before it.
-  const canSkip = retried === 'offset' && loop.alternativeGroups.length === 0
+  const canSkip = isFirstRecordSuspect && loop.alternativeGroups.length === 0
   const draft = clientDraft(clients, {
     id: 'poison-record',
     ...(canSkip && { action: { kind: 'skip', group: groupId, topic, partition, offset } }),
     sharedCause: `${groupId} ${topic}`,
     harm: loop.isBlocked && isFailing ? Harm.fromRedelivery(loop) : undefined,
     ...(!isFailing && { harmless: 'This is harmless if it delays the record on purpose, or if a retry succeeds.' }),
-    sentence: `${nameConsumer(context, loop)} keeps retrying ${retried} ${formatCount(offset)} of ${topic}-${partition}.`,
+    sentence: `${nameConsumer(context, loop)} keeps retrying ${retried}.`,
     evidence: joinSentences(
       certainCause?.sentence,
       describeDeliveries({ ...loop, offset }),

@@ -5,6 +5,7 @@ import { identifyLibrary, isTool } from '../libraries.ts'
 import { countWithVerb, distinct, formatSeconds } from '../wording.ts'
 import { type ExplanationRule, namePartitions } from './rule.ts'
 import { findTopicChange, listFilledPartitions, listObservedGroups, listStableMembers, mayHaveRecords } from './subjects.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** A consumer that has just started is expected to have received nothing. */
 const startupMs = 5_000
@@ -339,7 +340,7 @@ export const whyNothing: readonly ExplanationRule[] = [
       const offsets = new Map(committed.filter(it => it.topic === topic.name).map(it => [it.partition, it.offset]))
       const positions = filled.flatMap(({ partition, startOffset, endOffset }) => {
         const offset = offsets.get(partition) ?? -1
-        return offset > startOffset && offset <= endOffset ? `${topic.name}-${partition} @ ${formatCount(offset)}` : []
+        return offset > startOffset && offset <= endOffset ? formatSeekPosition({ topic: topic.name, partition, offset }) : []
       })
       if (positions.length === 0 || topic.consumers.some(it => it.group === name && it.ignoresCommits)) return undefined
       const rows = topic.offsets.filter(

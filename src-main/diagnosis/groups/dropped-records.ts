@@ -9,9 +9,10 @@ import type { GroupDiagnosisContext } from './group-context.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatSeconds } from '../wording.ts'
-import { groupDraft, formatPosition } from './group-draft.ts'
+import { groupDraft } from './group-draft.ts'
 import { recordAt } from './share-groups.ts'
 import { closeIfEnded } from '../lifetime.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** How many ranges of dropped records a leader remembers per partition. */
 const rememberedDropsMax = 20
@@ -78,7 +79,7 @@ export function checkDrops(context: GroupDiagnosisContext): Draft[] {
       ...(id === 'dead-letters' && topic !== undefined && { action: { kind: 'list-dead-letters', topic } }),
       ...(isLoss ? { id, harm: Harm.fromState('records-lost', dropsOfKind) } : { id }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${formatPosition(recordPosition)} ${describeDropCause(newestDrop)} ${formatSeconds(newestDrop.agoMs)} ago. It is not delivered to ${context.name} again.`,
+      evidence: `${formatSeekPosition(recordPosition)} ${describeDropCause(newestDrop)} ${formatSeconds(newestDrop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => memberIds.has(member.memberId)),
       records: [recordPosition],
       sinceMs: context.nowMs - dropsOfKind.reduce((oldest, it) => Math.max(oldest, it.drop.agoMs), 0),

@@ -45,9 +45,6 @@ export const toPartitionPosition = ({ topic, partition, nextOffset }: PartitionS
   partition,
   offset: nextOffset,
 })
-export const formatPosition = ({ topic, partition, offset }: PartitionPosition): string =>
-  `${topic}-${partition} @ ${formatCount(offset)}`
-
 export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
   Severity &
   Lifetime & {

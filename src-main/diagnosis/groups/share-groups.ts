@@ -16,8 +16,9 @@ import { indexByPartition } from './partition-index.ts'
 import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatSeconds, joinSentences } from '../wording.ts'
-import { groupDraft, formatPosition } from './group-draft.ts'
+import { groupDraft } from './group-draft.ts'
 import { closeIfEnded } from '../lifetime.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** A record counts as blocking after this time. A partition that is merely busy is at its limit too, but its start offset advances. */
 const blockedMinMs = 5_000
@@ -83,7 +84,7 @@ function checkInFlightLimit(context: GroupDiagnosisContext, { partitions }: Shar
       of: name,
       harmless: 'This is harmless if the record just takes long to process.',
       sentence: `One record is blocking ${name} for ${context.name}.`,
-      evidence: `${formatPosition(record)} has been open for ${formatSeconds(heldMs)}, and ${members[0]?.name ?? 'a member'} holds it. The limit of ${formatCount(recordLocksMax)} records in flight is reached, so ${plural(readableEndOffset - endOffset, 'record')} cannot be delivered.`,
+      evidence: `${formatSeekPosition(record)} has been open for ${formatSeconds(heldMs)}, and ${members[0]?.name ?? 'a member'} holds it. The limit of ${formatCount(recordLocksMax)} records in flight is reached, so ${plural(readableEndOffset - endOffset, 'record')} cannot be delivered.`,
       cure: 'Accept or reject the record sooner, or raise share.partition.max.record.locks of the group.',
       sinceMs: context.nowMs - heldMs,
       members,
@@ -154,7 +155,7 @@ function checkRedeliveries(context: GroupDiagnosisContext, { partitions }: Share
       id: 'record-comes-back',
       harmless: 'This is harmless if the failure is temporary.',
       sentence: `${isSingleRecord ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
-      evidence: `${formatPosition(recordAt(inFlight, range.firstOffset))} was delivered ${range.deliveryCount} times, and never accepted. ${outlookText} it.`,
+      evidence: `${formatSeekPosition(recordAt(inFlight, range.firstOffset))} was delivered ${range.deliveryCount} times, and never accepted. ${outlookText} it.`,
       cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
       members: context.members.filter(({ member }) => member.memberId === range.lock?.memberId),
       records: redelivered.map(it => recordAt(it.inFlight, it.range.firstOffset)),

@@ -27,8 +27,9 @@ import { type GroupProgress, isRebalancing } from '../../sampling/progress/progr
 import { describeGroupSuspects } from '../suspects/select-suspects.ts'
 import type { Draft } from '../finding.ts'
 import { distinct, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
-import { dateFrom, groupDraft, formatWaiting, toPartitionPosition, formatPosition } from './group-draft.ts'
+import { dateFrom, groupDraft, formatWaiting, toPartitionPosition } from './group-draft.ts'
 import { formatList } from '../../shared/text/lists.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** A member that has also stopped fetching is reported sooner. */
 const idleStallThresholdMs = 30_000
@@ -250,8 +251,8 @@ function suggestsEvictions(context: GroupDiagnosisContext): boolean {
 
 /** For example "a, b, c and 7 more". Only the positions that are shown are formatted, because there may be thousands. */
 function formatPositions(positions: readonly PartitionPosition[]): string {
-  if (positions.length <= formattedPositionsMax) return formatList(positions.map(formatPosition), formattedPositionsMax)
-  const shown = positions.slice(0, formattedPositionsMax - 1).map(formatPosition)
+  if (positions.length <= formattedPositionsMax) return formatList(positions.map(formatSeekPosition), formattedPositionsMax)
+  const shown = positions.slice(0, formattedPositionsMax - 1).map(formatSeekPosition)
   return `${shown.join(', ')} and ${formatCount(positions.length - shown.length)} more`
 }
 
@@ -286,7 +287,7 @@ export function checkUnaccepted(context: GroupDiagnosisContext): Draft[] {
     groupDraft(context, {
       id: 'record-not-accepted',
       harmless: 'This is harmless if the record just takes long to process.',
-      sentence: `${context.name} has not accepted ${formatPosition(toPartitionPosition(worstPartition))} for ${formatSeconds(worstPartition.stalledMs)}.`,
+      sentence: `${context.name} has not accepted ${formatSeekPosition(toPartitionPosition(worstPartition))} for ${formatSeconds(worstPartition.stalledMs)}.`,
       evidence: joinSentences(
         `The partition has a lag of ${plural(worstPartition.waitingRecords, 'record')}.`,
         context.clientActivity === undefined && 'The brokers do not report which member holds the record.',

@@ -3,8 +3,8 @@
 // An odd record is reported if it is a *plausible* cause (`isPlausibleCause`). Unless it is also a *proven* one (`isProvenCause`), it is
 // called a candidate, and the message says that there is doubt.
 import type { PartitionPosition } from '../../contract/views/findings.ts'
-import { formatCount } from '../../shared/text/numbers.ts'
 import { unknownSchemaIdFix } from '../error-table.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** The format of a key or value, without any of its content. */
 export type Format =
@@ -149,7 +149,7 @@ function describeOddRecord(oddity: Oddity, at: number, stop: Stop, registry: Kno
   const { what, detail, unknownSchema } = oddity
   const isCandidate = !isProvenCause(oddity, at, stop, registry)
   const doubt = isCandidate ? ' Nothing shows that the consumer fails on this record.' : ''
-  const sentence = `The record at offset ${formatCount(at)} of ${topic}-${partition} ${what}${detail}.${doubt}`
+  const sentence = `The record at ${formatSeekPosition({ topic, partition, offset: at })} ${what}${detail}.${doubt}`
   const fix = isCandidate ? `Check the application's log. If it fails on that record: ${oddity.fix}` : oddity.fix
   return { offset: at, what, sentence, fix, isCandidate, unknownSchema }
 }

@@ -16,6 +16,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import { describePoison } from '../messages/find-poison.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** What printing has shown about a key or value. It is `unknown` if the output doesn't have that part. */
 export type DecodeResult = 'decoded' | 'failed' | 'unknown'
@@ -147,9 +148,10 @@ export const addPoisonCounts = (sum: PoisonCount | undefined, next: PoisonCount)
     ? next
     : { count: sum.count + next.count, first: compareAge(sum.first, next.first) <= 0 ? sum.first : next.first }
 
-export function describePoisonCount({ count, first: { topic, partition, offset, reason } }: PoisonCount): string {
-  const position = `in ${topic}, partition ${partition}, at offset ${offset}`
+export function describePoisonCount({ count, first }: PoisonCount): string {
+  const { reason } = first
+  const position = formatSeekPosition(first)
   return count === 1
-    ? `1 of these records is a poison record, ${position}. ${reason} To list such records, use --query is:poison`
+    ? `1 of these records is a poison record: ${position}. ${reason} To list such records, use --query is:poison`
     : `${formatCount(count)} of these records are poison records. The first is ${position}. ${reason} To list them, use --query is:poison`
 }

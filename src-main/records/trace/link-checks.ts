@@ -5,6 +5,7 @@
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import { clockSkewMs, readAround, type Scanner, search, searchSince } from './downstream-search.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 /** An output may stem from a much older record if its consumer lags. So this many offsets before the traced record are checked. */
 const earlierOffsetsMax = 100_000
@@ -42,7 +43,7 @@ export async function findOtherSource(
     const { rows } = await search(context, context.link.toQuery(context.value), selection, isOtherRecord)
     const otherRow = rows.find(isOtherRecord)
     if (otherRow !== undefined)
-      return `it may stem from ${topic}-${otherRow.partition} @ ${otherRow.offset}, which has that value too. Follow a unique field instead`
+      return `it may stem from ${formatSeekPosition({ ...otherRow, topic })}, which has that value too. Follow a unique field instead`
   }
   return undefined
 }

@@ -1,7 +1,7 @@
 // Turns a finding's action into a command line, for the CLI, MCP and the UI.
 import type { FindingAction } from '../../contract/views/findings.ts'
-import { formatCount } from '../text/numbers.ts'
 import { shellText, withoutControls } from '../text/shell-text.ts'
+import { formatSeekPosition } from '../seek/seek-target.ts'
 
 /** The arguments that name a cluster, such as `['-c', 'staging']`. They contain no secret. */
 export interface ClusterArguments {
@@ -59,7 +59,7 @@ function buildCommand(action: FindingAction, { flags, kafkaFlags = flags }: Clus
     '--execute',
   ]
   return {
-    text: `To skip offset ${formatCount(offset)} of ${topic}-${partition}, stop the group's consumers, and then run:`,
+    text: `To skip ${formatSeekPosition({ topic, partition, offset })}, stop the group's consumers, and then run:`,
     words: ['consumer-groups', ...kafkaFlags, '--group', action.group, ...reset],
   }
 }

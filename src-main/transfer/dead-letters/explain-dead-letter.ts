@@ -4,11 +4,11 @@ import type { DeadLetterSummary } from '../../contract/views/dead-letters.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
 import { findCustomHeadersProblem, type FindCustomHeaders } from '../../settings/dead-letter-headers.ts'
-import { formatCount } from '../../shared/text/numbers.ts'
 import { type DeadLetterReader, fetchDeadLetters, isSystemTopic } from './dead-letter-records.ts'
 import type { DeadLetterSearch } from './find-dead-letters.ts'
 import { findEarlierReplays, toReplayCandidate } from './find-earlier-replays.ts'
 import { openJournal } from './open-journal.ts'
+import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
 
 type Replay = NonNullable<RecordHistory['deadLetter']>['replay']
 
@@ -92,12 +92,9 @@ async function findReplay(sources: Sources, topic: string, id: string): Promise<
   }
 }
 
-const formatPosition = ({ topic, partition, offset }: PartitionPosition): string =>
-  `${topic}-${partition} @ ${formatCount(offset)}`
-
 function describeFailure({ exception, message, reader, origin: { topic, partition, offset } }: DeadLetterSummary): string {
   const hasPosition = topic !== null && partition !== null && offset !== null
-  const original = hasPosition ? formatPosition({ topic, partition, offset }) : topic === null ? 'it' : `a record of ${topic}`
+  const original = hasPosition ? formatSeekPosition({ topic, partition, offset }) : topic === null ? 'it' : `a record of ${topic}`
   const cause = [exception, message].filter(it => it !== '').join(': ')
   return `${reader ?? 'A consumer'} failed to process ${original}${cause && `: ${cause}`}`.replace(/[.!?]?$/, '.')
 }
@@ -115,7 +112,7 @@ function adviseReplay({ topic, partition, offset, origin }: PartitionPosition & 
 const describeLookalike = (lookalike: PartitionPosition): HistoryHeadline => ({
   tone: 'warn',
   main: 'Possibly dead-lettered.',
-  rest: `${formatPosition(lookalike)} has the same key and value, but no header that is known to name its origin.`,
+  rest: `${formatSeekPosition(lookalike)} has the same key and value, but no header that is known to name its origin.`,
   group: null,
   fix: { text: `Name the failure headers of ${lookalike.topic}.`, setting: null },
   action: { kind: 'name-headers', topic: lookalike.topic },

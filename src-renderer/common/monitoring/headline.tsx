@@ -4,6 +4,7 @@ import { classes } from '../../widgets/classes.ts'
 import type { Sentence } from './sentence.ts'
 import styles from './headline.module.css'
 import { FindingNotes } from './finding-notes.tsx'
+import { FindingEvidence } from './finding-evidence.tsx'
 
 interface HeadlineProps extends Pick<Sentence, 'tone'> {
   /** The situation, such as `billing is stuck.` */
@@ -72,16 +73,18 @@ function keepDurationsTogether(text: ReactNode): ReactNode {
 
 /** Shows the result of a diagnosis. If it reports a finding, the details go below the headline in body text, with a link to the manual. */
 export const VerdictHeadline = ({
+  connection,
   verdict,
   ...style
-}: { readonly verdict: Verdict } & Pick<HeadlineProps, 'isTitle' | 'isSmall' | 'wraps'>) =>
+}: { readonly connection: string; readonly verdict: Verdict } & Pick<HeadlineProps, 'isTitle' | 'isSmall' | 'wraps'>) =>
   verdict.finding === null ? (
     <Headline tone={verdict.tone} main={verdict.main} rest={verdict.rest} {...style} />
   ) : (
     <div className="grow">
       <Headline tone={verdict.tone} main={verdict.main} rest="" {...style} />
       <p className={styles.note}>
-        {verdict.rest} <FindingNotes finding={verdict.finding} />
+        <FindingEvidence connection={connection} finding={verdict.finding} text={verdict.rest} />{' '}
+        <FindingNotes finding={verdict.finding} />
       </p>
     </div>
   )

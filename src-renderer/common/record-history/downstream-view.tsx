@@ -8,9 +8,8 @@ import type { PartitionPosition } from '../../../src-main/contract/views/finding
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { collectFields } from '../query-box/known-fields.ts'
-import { positionName } from '../topics/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
-import { historyRoute, toInspectorRoute } from '../../navigation/record-route.ts'
+import { historyRoute } from '../../navigation/record-route.ts'
 import { Chip, Status } from '../../widgets/display/marks.tsx'
 import { toOption } from '../../widgets/controls/search-options.ts'
 import { SearchSelect } from '../../widgets/controls/search-select.tsx'
@@ -20,6 +19,8 @@ import styles from './history.module.css'
 import { texts } from './texts.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { findInAllTopicsLabel, searchAllTopics, toValueQuery } from '../records/find-in-all-topics.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
+import { PositionLink } from '../../navigation/position-link.tsx'
 
 const matchByField = savedField('history.matchBy', z.optional(z.string()), undefined)
 
@@ -38,7 +39,7 @@ interface DownstreamProps {
 /** Shows where the record's trace id, key or a chosen field appears in the topics that its consumers produce to. */
 export function DownstreamView({ connection, record, row }: DownstreamProps) {
   const defaultOptions = findTraceId(row) === undefined ? ['key'] : [traceIdOption, 'key']
-  const [matchBy = defaultOptions[0] ?? 'key', setMatchBy] = useTabState(matchByField, positionName(record))
+  const [matchBy = defaultOptions[0] ?? 'key', setMatchBy] = useTabState(matchByField, formatSeekPosition(record))
   const [isPolling, setPolling] = useState(false)
   // `link` names the field to match by. Without it, the call matches by trace id.
   const input = { connection, ...record, ...(matchBy === traceIdOption ? {} : { link: matchBy }) }
@@ -95,9 +96,9 @@ function Hops({ connection, record, downstream }: Omit<DownstreamProps, 'row'> &
             {rows.map(({ partition, offset, transaction }) => {
               const match = { topic: topic ?? '', partition, offset }
               return (
-                <div key={positionName(match)} className={styles.match}>
-                  <PageLink route={toInspectorRoute(connection, match)}>{positionName(match)}</PageLink>
-                  <PageLink route={historyRoute(connection, match)} label={`History of ${positionName(match)}`}>
+                <div key={formatSeekPosition(match)} className={styles.match}>
+                  <PositionLink connection={connection} position={match} />
+                  <PageLink route={historyRoute(connection, match)} label={`History of ${formatSeekPosition(match)}`}>
                     History
                   </PageLink>
                   {transaction !== null && <Chip>{texts.transaction[transaction]}</Chip>}

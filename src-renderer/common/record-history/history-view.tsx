@@ -4,7 +4,6 @@ import type { RecordHistory } from '../../../src-main/contract/views/record-hist
 import { useCall } from '../../bridge/use-call.ts'
 import { Headline } from '../monitoring/headline.tsx'
 import { useRecordReset } from '../records/record-reset.tsx'
-import { positionName } from '../topics/partition-name.ts'
 import type { HistoryTarget } from '../../navigation/addresses.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -25,6 +24,7 @@ import { UnlistedConsumerEvents, GroupEvents, HistoryEventList } from './history
 import { copyLink } from '../../navigation/copy-link.ts'
 import type { Route } from '../../navigation/pages.ts'
 import { historyRoute } from '../../navigation/record-route.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
 
 const allGroupsField = savedField('history.allGroups', z.boolean(), false)
 
@@ -121,7 +121,7 @@ export function HistoryView({ connection, history, link }: HistoryViewProps) {
       {record && row && <DownstreamView connection={connection} record={record} row={row} />}
       <div>
         <div className={styles.line}>
-          <h3>{record === null ? topic : positionName(record)}</h3>
+          <h3>{record === null ? topic : formatSeekPosition(record)}</h3>
           {link && (
             <Button tone="quiet" onClick={() => copyLink(link)}>
               Copy link

@@ -13,7 +13,6 @@ import type {
 import { useCall } from '../../bridge/use-call.ts'
 import { deadLetterTexts } from '../../common/records/dead-letter.ts'
 import { texts as commonTexts } from '../../common/texts.ts'
-import { positionName } from '../../common/topics/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { historyRoute } from '../../navigation/record-route.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -26,6 +25,8 @@ import { countFailedAgain, groupFrames } from './cause-groups.ts'
 import styles from './dead-letters.module.css'
 import type { SelectedDeadLetters } from './replay-dialog.tsx'
 import { texts } from './texts.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
+import { PositionLink } from '../../navigation/position-link.tsx'
 
 const words = texts.recordPanel
 
@@ -89,7 +90,14 @@ function DeadLetterFacts({
 }: DeadLetterPanelProps & { readonly detail: DeadLetterDetail }) {
   const timeZone = useTimeZone()
   const facts: (readonly [string, ReactNode])[] = [
-    [words.position, positionName({ topic, partition: letter.partition, offset: letter.offset })],
+    [
+      words.position,
+      <PositionLink
+        key="position"
+        connection={connection}
+        position={{ topic, partition: letter.partition, offset: letter.offset }}
+      />,
+    ],
     [words.original, renderOriginal(connection, letter, detail)],
   ]
   const { writer: framework, reader: failedGroupOrConnector } = cause
@@ -110,11 +118,10 @@ function renderOriginal(connection: string, { origin }: DeadLetterRow, detail: D
   if (topic === null || partition === null || offset === null) return topic ?? words.noOrigin
   const record = { topic, partition, offset }
   const isDeleted = detail.original === 'gone'
-  const recordRoute = { kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } } as const
   return (
     <>
-      {isDeleted && `${positionName(record)} ${words.gone}`}
-      <div className="accent">{!isDeleted && <PageLink route={recordRoute}>{positionName(record)}</PageLink>}</div>
+      {isDeleted && `${formatSeekPosition(record)} ${words.gone}`}
+      <div className="accent">{!isDeleted && <PositionLink connection={connection} position={record} />}</div>
       <div className="accent">
         <PageLink route={historyRoute(connection, record)}>{commonTexts.recordHistory}</PageLink>
       </div>

@@ -16,7 +16,6 @@ import { FindingLink } from '../../navigation/finding-link.tsx'
 import { openWithAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/controls/button.tsx'
-import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { Status } from '../../widgets/display/marks.tsx'
 import { toOption } from '../../widgets/controls/search-options.ts'
 import { Select } from '../../widgets/controls/select.tsx'
@@ -25,6 +24,8 @@ import { texts } from './texts.ts'
 import styles from './groups.module.css'
 import { firstAndRest } from '../../common/monitoring/sentence.ts'
 import { FindingNotes } from '../../common/monitoring/finding-notes.tsx'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
+import { toInspectorRoute } from '../../navigation/record-route.ts'
 
 const lagTexts = texts.lag
 
@@ -114,8 +115,7 @@ export function GroupHead({
   )
 }
 
-const describeStoppedAt = (record: PartitionPosition): string =>
-  lagTexts.stoppedAt(partitionName(record), formatCount(record.offset))
+const describeStoppedAt = (record: PartitionPosition): string => lagTexts.stoppedAt(formatSeekPosition(record))
 
 /**
  * Divides the verdict's details between the headline's line (`rest`) and the note below it. Without a finding, the first sentence
@@ -194,8 +194,7 @@ const OtherFindings = ({ findings }: { readonly findings: readonly Finding[] }) 
   </ul>
 )
 
-export const openRecord = (connection: string, { topic, partition, offset }: PartitionPosition): void =>
-  openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
+export const openRecord = (connection: string, record: PartitionPosition): void => openPage(toInspectorRoute(connection, record))
 
 /** A committed offset is often that of a transaction marker. */
 const openNextRecord = (connection: string, { topic, partition, offset }: PartitionPosition): void =>
@@ -206,8 +205,7 @@ function openTopKeys(connection: string, { topic, partition, offset }: Partition
   openWithAction({ kind: 'topic', connection, topic, view: 'messages', shown }, 'show-top-keys')
 }
 
-const formatRecordLabel = (record: PartitionPosition): string =>
-  lagTexts.openAt(partitionName(record), formatCount(record.offset))
+const formatRecordLabel = (record: PartitionPosition): string => lagTexts.openAt(formatSeekPosition(record))
 
 interface RecordButtonsProps {
   readonly connection: string

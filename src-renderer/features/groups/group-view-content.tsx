@@ -93,7 +93,7 @@ function DetailView({ view, feed, past, ...props }: DetailViewProps) {
           <>
             {view === 'in-flight' && <InFlightRecordsView {...props} detail={wholeDetail} />}
             {view === 'topology' && <TopologyView {...props} detail={wholeDetail} />}
-            {view === 'offsets' && <OffsetsView detail={wholeDetail} />}
+            {view === 'offsets' && <OffsetsView connection={connection} detail={wholeDetail} />}
           </>
         )}
       </WholeDetail>

@@ -15,10 +15,10 @@ import { alarmTone } from '../../common/monitoring/group-findings.tsx'
 import { GroupHead } from './group-head.tsx'
 import { MemberCards } from './members-view.tsx'
 import {
-  partitionLagColumns,
+  buildLagColumns,
   buildPartitionRows,
   type PartitionRow,
-  sharePartitionColumns,
+  buildShareLagColumns,
   useRecentHistory,
 } from './partition-columns.tsx'
 import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
@@ -27,6 +27,7 @@ import { isCaughtUp, knownLagMs, type Lag } from '../../../src-main/contract/lag
 import { useTabState } from '../../tab-state/tab-state.ts'
 import { Segmented } from '../../widgets/controls/segmented.tsx'
 import { buildTopicRows, lagRowsField, topicLagColumns } from './topic-lags.tsx'
+import { createOpenActions } from './offset-links.tsx'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
 
@@ -83,7 +84,7 @@ export function LagView({ connection, detail, feed, past, diagnosis }: LagViewPr
           topics={detail.summary.topics}
         />
         <div className={styles.below}>
-          <LagTable detail={detail} diagnosis={diagnosis} rows={rows} />
+          <LagTable connection={connection} detail={detail} diagnosis={diagnosis} rows={rows} />
           <MemberCards detail={detail} diagnosis={diagnosis} />
         </div>
       </div>
@@ -93,12 +94,15 @@ export function LagView({ connection, detail, feed, past, diagnosis }: LagViewPr
 
 /** Lists the partitions or, if there are several topics, their sums by topic. */
 function LagTable({
+  connection,
   detail,
   diagnosis,
   rows,
-}: Pick<LagViewProps, 'detail' | 'diagnosis'> & { readonly rows: readonly PartitionRow[] }) {
+}: Pick<LagViewProps, 'connection' | 'detail' | 'diagnosis'> & { readonly rows: readonly PartitionRow[] }) {
   const [chosenRows, setChosenRows] = useTabState(lagRowsField)
   const topicRows = useMemo(() => buildTopicRows(detail, diagnosis), [detail, diagnosis])
+  const isShare = isShareGroup(detail.summary)
+  const columns = useMemo(() => (isShare ? buildShareLagColumns(connection) : buildLagColumns(connection)), [connection, isShare])
   const canSum = topicRows.length > 1 || detail.abridged !== undefined
   const isByTopic = canSum && chosenRows === 'topics'
   const isLongList = (isByTopic ? topicRows : rows).length > fittedRowsMax
@@ -128,7 +132,8 @@ function LagTable({
             name={words.name}
             rowNoun={words.rowNoun}
             rows={rows}
-            columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionLagColumns}
+            columns={columns}
+            {...createOpenActions(connection)}
             rowKey={partitionName}
             storageKey="group-partitions"
           />

@@ -5,30 +5,30 @@ import type { GroupDetail, GroupPartition } from '../../../src-main/contract/vie
 import { isShareGroup } from '../../../src-main/shared/wording/member-name.ts'
 import { IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { PartitionBadge } from '../../widgets/display/marks.tsx'
 import { Menu } from '../../widgets/controls/menu.tsx'
 import { EmptyState } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { downloadText, fileNameOf } from '../../common/files/file-transfer.ts'
+import { createOpenActions, type OffsetField, renderOffset } from './offset-links.tsx'
 import { LagCount } from './partition-columns.tsx'
 import { formatOffsetsAsCsv } from './reset/offsets-csv.ts'
 import { texts } from './texts.ts'
 
 const words = texts.offsets
 
-const numberColumn = (id: 'committed' | 'startOffset' | 'endOffset' | 'lag', title: string): Column<GroupPartition> => ({
+const numberColumn = (connection: string, id: OffsetField | 'lag', title: string): Column<GroupPartition> => ({
   id,
   title,
   widthPx: 116,
   align: 'end',
   mono: true,
   value: row => row[id],
-  render: row => (id === 'lag' ? <LagCount lag={row.lag} /> : formatCount(row[id])),
+  render: row => (id === 'lag' ? <LagCount lag={row.lag} /> : renderOffset(connection, row, id)),
 })
 
-const columns: readonly Column<GroupPartition>[] = [
+const buildColumns = (connection: string): readonly Column<GroupPartition>[] => [
   {
     id: 'topic',
     title: texts.partitions.topic,
@@ -45,10 +45,10 @@ const columns: readonly Column<GroupPartition>[] = [
     value: ({ partition }) => partition,
     render: ({ partition }) => <PartitionBadge partition={partition} />,
   },
-  numberColumn('committed', texts.partitions.committed),
-  numberColumn('startOffset', texts.partitions.start),
-  numberColumn('endOffset', texts.partitions.end),
-  numberColumn('lag', texts.partitions.lag),
+  numberColumn(connection, 'committed', texts.partitions.committed),
+  numberColumn(connection, 'startOffset', texts.partitions.start),
+  numberColumn(connection, 'endOffset', texts.partitions.end),
+  numberColumn(connection, 'lag', texts.partitions.lag),
   {
     id: 'metadata',
     title: words.metadata,
@@ -62,21 +62,25 @@ const columns: readonly Column<GroupPartition>[] = [
 ]
 
 /** A share group has no offset metadata, and has a start offset instead of a committed one. */
-const shareColumns = columns
-  .filter(({ id }) => id !== 'metadata')
-  .map(column => (column.id === 'committed' ? { ...column, title: texts.partitions.startOffset } : column))
+const buildShareColumns = (connection: string): readonly Column<GroupPartition>[] =>
+  buildColumns(connection)
+    .filter(({ id }) => id !== 'metadata')
+    .map(column => (column.id === 'committed' ? { ...column, title: texts.partitions.startOffset } : column))
 
 /** Lists the committed offsets, as reported by the coordinator. */
-export function OffsetsView({ detail }: { readonly detail: GroupDetail }) {
+export function OffsetsView({ connection, detail }: { readonly connection: string; readonly detail: GroupDetail }) {
   const { group } = detail.summary
   const committed = useMemo(() => detail.partitions.filter(it => it.committed !== null), [detail.partitions])
+  const isShare = isShareGroup(detail.summary)
+  const columns = useMemo(() => (isShare ? buildShareColumns(connection) : buildColumns(connection)), [connection, isShare])
   const csv = () => formatOffsetsAsCsv(committed)
   return (
     <DataTable
       name={words.name}
       rowNoun={texts.partitions.rowNoun}
       rows={committed}
-      columns={isShareGroup(detail.summary) ? shareColumns : columns}
+      columns={columns}
+      {...createOpenActions(connection)}
       rowKey={partitionName}
       storageKey="group-offsets"
       tools={

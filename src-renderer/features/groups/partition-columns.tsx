@@ -16,6 +16,7 @@ import { partitionName } from '../../common/topics/partition-name.ts'
 import { consumerNames } from '../../../src-main/shared/wording/member-name.ts'
 import { formatLag, formatTimeLag } from '../../../src-main/shared/wording/lag-text.ts'
 import { knownLagMs, secondsToCatchUp, toLag } from '../../../src-main/contract/lag.ts'
+import { type OffsetField, renderOffset } from './offset-links.tsx'
 import { texts } from './texts.ts'
 
 const words = texts.partitions
@@ -122,18 +123,18 @@ function readRecentLags(history: LagHistory | null) {
   }
 }
 
-const offsetColumn = (id: 'committed' | 'endOffset' | 'startOffset', title: string): Column<PartitionRow> => ({
+const offsetColumn = (connection: string, id: OffsetField, title: string): Column<PartitionRow> => ({
   id,
   title,
   widthPx: 92,
   align: 'end',
   mono: true,
   value: row => row[id],
-  render: row => formatCount(row[id]),
+  render: row => renderOffset(connection, row, id),
 })
 
 /** A narrow table drops the columns that have `spare`, lowest number first. `value` is used for sorting, and `render` for display. */
-export const partitionLagColumns: readonly Column<PartitionRow>[] = [
+export const buildLagColumns = (connection: string): readonly Column<PartitionRow>[] => [
   {
     id: 'partition',
     title: words.partition,
@@ -160,9 +161,9 @@ export const partitionLagColumns: readonly Column<PartitionRow>[] = [
     render: row => <RecentLag {...row} />,
   },
   { id: 'member', title: words.member, widthPx: 110, grows: true, mono: true, value: ({ member }) => member },
-  offsetColumn('committed', words.committed),
-  { ...offsetColumn('startOffset', words.start), hiddenAtFirst: true },
-  { ...offsetColumn('endOffset', words.end), spare: 1 },
+  offsetColumn(connection, 'committed', words.committed),
+  { ...offsetColumn(connection, 'startOffset', words.start), hiddenAtFirst: true },
+  { ...offsetColumn(connection, 'endOffset', words.end), spare: 1 },
   {
     id: 'lag',
     title: words.lag,
@@ -199,10 +200,11 @@ export const partitionLagColumns: readonly Column<PartitionRow>[] = [
 ]
 
 /** A share group has no committed offsets, and several members may consume one partition. */
-export const sharePartitionColumns = partitionLagColumns.map(column => {
-  if (column.id === 'committed') return { ...column, title: words.startOffset, hint: words.startOffsetHint }
-  return column.id === 'member' ? { ...column, title: words.members } : column
-})
+export const buildShareLagColumns = (connection: string): readonly Column<PartitionRow>[] =>
+  buildLagColumns(connection).map(column => {
+    if (column.id === 'committed') return { ...column, title: words.startOffset, hint: words.startOffsetHint }
+    return column.id === 'member' ? { ...column, title: words.members } : column
+  })
 
 /** Shows the number of records between the committed offset and the end of the partition. */
 export const LagCount = ({ lag, tone }: { readonly lag: number | null; readonly tone?: Tone | undefined }) =>

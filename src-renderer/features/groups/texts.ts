@@ -195,9 +195,8 @@ export const texts = {
     pictureTitle: (group: string) => `Lag of ${group}`,
     openRecord: 'Open next record',
     openRecordHint: (partition: string) => `The first record that the group has not committed in ${partition}`,
-    stoppedAt: (partition: string, offset: string) =>
-      `The oldest waiting record is ${partition} @ ${offset}. If a consumer crashed, check that record first.`,
-    openAt: (partition: string, offset: string) => `Open ${partition} @ ${offset}`,
+    stoppedAt: (position: string) => `The oldest waiting record is ${position}. If a consumer crashed, check that record first.`,
+    openAt: (position: string) => `Open ${position}`,
     topKeys: 'Show top keys',
     topKeysHint: (partition: string) => `The most frequent keys of the records that are waiting in ${partition}`,
     whatToDo: 'What to do:',

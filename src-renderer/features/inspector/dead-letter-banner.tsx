@@ -1,15 +1,17 @@
 import type { DeadLetterSummary, ReplayedRecords } from '../../../src-main/contract/views/dead-letters.ts'
+import type { PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import type { RecordId } from '../../common/records/compare-pair.ts'
 import { formatFailure } from '../../../src-main/shared/dead-letter-causes.ts'
 import { deadLetterTexts, listReplayActions } from '../../common/records/dead-letter.ts'
-import { positionName } from '../../common/topics/partition-name.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { recordTime } from '../../widgets/display/time.ts'
 import styles from './inspector.module.css'
 import { texts } from './texts.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
+import { LinkedPositions } from '../../navigation/position-link.tsx'
 
 interface DeadLetterBannerProps {
   readonly record: RecordId
@@ -34,7 +36,7 @@ export function DeadLetterBanner({ record, deadLetter, isLoading }: DeadLetterBa
         </p>
         {origin !== undefined && (
           <p className="muted" title={origin}>
-            {origin}
+            <LinkedPositions connection={connection} text={origin} positions={listOriginPosition(deadLetter)} />
           </p>
         )}
         {replay !== undefined && <p>{describeReplay(replay, timeZone)}</p>}
@@ -49,9 +51,12 @@ export function DeadLetterBanner({ record, deadLetter, isLoading }: DeadLetterBa
   )
 }
 
+const listOriginPosition = ({ origin: { topic, partition, offset } }: DeadLetterSummary): PartitionPosition[] =>
+  topic === null || partition === null || offset === null ? [] : [{ topic, partition, offset }]
+
 function describeOrigin({ origin: { topic, partition, offset }, reader }: DeadLetterSummary): string | undefined {
   if (topic === null) return reader === null ? undefined : `Failed in ${reader}`
-  const position = partition === null || offset === null ? topic : positionName({ topic, partition, offset })
+  const position = partition === null || offset === null ? topic : formatSeekPosition({ topic, partition, offset })
   return reader === null ? `From ${position}` : `Failed in ${reader}, from ${position}`
 }
 

@@ -14,6 +14,7 @@ import { showKeyHistory } from '../../common/records/key-history.ts'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { useCommands } from '../../widgets/input/commands.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
 
 const words = texts.compare
 
@@ -81,7 +82,7 @@ function useDetail({ connection, topic, partition, offset }: RecordId) {
 
 function useTitle({ connection, topic, partition, offset }: RecordId, namesCluster: boolean): string {
   const cluster = useConnection(connection)?.name ?? connection
-  const position = words.position(topic, partition, offset)
+  const position = formatSeekPosition({ topic, partition, offset })
   return namesCluster ? `${cluster} · ${position}` : position
 }
 

@@ -9,6 +9,7 @@ import type { Route } from '../../navigation/pages.ts'
 import { texts } from './texts.ts'
 import type { RecordClients } from '../../../src-main/contract/views/applications.ts'
 import { applicationName } from '../../common/monitoring/applications.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
 
 const words = texts.facts
 
@@ -29,7 +30,7 @@ export interface Fact {
 /** The summary that is always visible. It omits normal values; the Batch tab shows everything. */
 export function recordFacts(detail: RecordDetail, timeZone: string, connection: string, nowMs: number): Fact[] {
   const { batch } = detail
-  const position = words.position(detail.topic, detail.partition, detail.offset)
+  const position = formatSeekPosition(detail)
   const size = [formatBytes(measureRecord(detail)), ...(batch.compression === 'none' ? [] : [compressionText(batch)])]
   return [
     { name: words.record, value: position, hint: position, isOneLine: true },

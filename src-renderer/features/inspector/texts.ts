@@ -148,7 +148,6 @@ export const texts = {
   facts: {
     name: 'Record details',
     record: 'Record',
-    position: (topic: string, partition: number, offset: number) => `${topic}-${partition} @ ${formatCount(offset)}`,
     keySchema: 'Key schema',
     valueSchema: 'Value schema',
     schema: (subject: string, version: number) => `${subject} version ${version}`,
@@ -233,8 +232,6 @@ export const texts = {
   compare: {
     title: 'Compare two records',
     parts: 'Parts to compare',
-    position: (topic: string, partition: number, offset: number) =>
-      `${topic} · partition ${partition} · offset ${formatCount(offset)}`,
     cut: 'Only the first 262,144 characters are compared.',
   },
 

@@ -8,7 +8,6 @@ import { PageLink } from '../../navigation/page-link.tsx'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
 import { CodeBlock } from '../../widgets/display/code-block.tsx'
-import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import styles from './connect.module.css'
 import type { ConnectorActions } from './connector-actions.tsx'
 import { extractCauses, isRecordError } from './connector-state.ts'
@@ -16,6 +15,8 @@ import { texts } from './texts.ts'
 import type { WorkersKafkaCluster } from './use-workers-kafka-cluster.ts'
 import { useStuckSink, type StuckSink } from './use-stuck-sink.ts'
 import { savedField, useTabState } from '../../tab-state/tab-state.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
+import { toInspectorRoute } from '../../navigation/record-route.ts'
 
 const expandedField = savedField('connector.showsWholeTrace', z.boolean(), false)
 
@@ -106,12 +107,10 @@ function StuckRecord({ connection, record }: { readonly connection: string; read
   return (
     <div className={styles.record}>
       <div className={styles.row}>
-        <code>{`${topic}-${partition} @ ${formatCount(offset)}`}</code>
+        <code>{formatSeekPosition({ topic, partition, offset })}</code>
         <span className="muted grow">{words.stuckAt(part)}</span>
         <span className="accent">
-          <PageLink route={{ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } }}>
-            {words.openRecord}
-          </PageLink>
+          <PageLink route={toInspectorRoute(connection, { topic, partition, offset })}>{words.openRecord}</PageLink>
         </span>
       </div>
       <code className="cut">{row[part]?.text}</code>

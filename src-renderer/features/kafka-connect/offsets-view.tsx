@@ -1,10 +1,8 @@
 import { useState } from 'react'
 import type { ConnectorDetail, ConnectorOffset } from '../../../src-main/contract/views/connect.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { PageLink } from '../../navigation/page-link.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ChangeDialog } from '../../common/changes/change-dialog.tsx'
-import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { Banner, EmptyState, Loaded } from '../../widgets/display/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
@@ -14,6 +12,7 @@ import { formatConnectorOffset, parseSinkOffset } from '../../../src-main/shared
 import type { WorkersKafkaCluster } from './use-workers-kafka-cluster.ts'
 import styles from './connect.module.css'
 import { texts } from './texts.ts'
+import { OffsetLink } from '../../navigation/position-link.tsx'
 
 const words = texts.offsets
 const refreshMs = 5_000
@@ -143,14 +142,7 @@ const buildColumns = ({
     render(row) {
       const sinkOffset = isSink ? parseSinkOffset(row) : undefined
       if (sinkOffset === undefined || linkedConnection === null) return formatConnectorOffset(row, isSink).offset
-      const { topic, ...position } = sinkOffset
-      return (
-        <PageLink
-          route={{ kind: 'topic', connection: linkedConnection, topic, view: 'messages', at: { kind: 'record', ...position } }}
-        >
-          {formatCount(position.offset)}
-        </PageLink>
-      )
+      return <OffsetLink connection={linkedConnection} offset={sinkOffset.offset} record={sinkOffset} />
     },
   },
   {

@@ -17,6 +17,7 @@ import pageStyles from './overview.module.css'
 import { FindingNotes } from '../../common/monitoring/finding-notes.tsx'
 import { EarlierFindings, LibraryDefaults } from '../../common/monitoring/folded-findings.tsx'
 import { alarmTone, isLibraryDefault } from '../../common/monitoring/group-findings.tsx'
+import { FindingEvidence } from '../../common/monitoring/finding-evidence.tsx'
 
 const expandedField = savedField('overview.findings', z.boolean(), false)
 
@@ -48,7 +49,11 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
   return (
     <header>
       <div className={pageStyles.head}>
-        {verdict === null ? <span className="grow" /> : <VerdictHeadline verdict={verdict} isTitle wraps={shouldWrap} />}
+        {verdict === null ? (
+          <span className="grow" />
+        ) : (
+          <VerdictHeadline connection={connection} verdict={verdict} isTitle wraps={shouldWrap} />
+        )}
         {/* This button only appears if the finding is that a poison record is blocking a group. */}
         <PoisonRecordButton connection={connection} finding={headlineFinding} kind="skip" />
         {headlineFinding && headlineFinding.about.kind !== 'cluster' && (
@@ -104,7 +109,7 @@ function AlarmList({ connection, alarms, omittedCount, isExpanded, onToggle }: A
             <li key={finding.key}>
               <Status tone={finding.level === 'problem' ? 'bad' : 'warn'}>{finding.sentence}</Status>
               <span className="muted">
-                {finding.evidence} <FindingNotes finding={finding} />
+                <FindingEvidence connection={connection} finding={finding} /> <FindingNotes finding={finding} />
               </span>
               {finding.about.kind !== 'cluster' && <FindingLink connection={connection} about={finding.about} />}
             </li>

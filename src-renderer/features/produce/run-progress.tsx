@@ -18,6 +18,7 @@ import type { Failure } from '../../../src-main/contract/failure.ts'
 import { defineTasks, useAppTasks, useShowsTask } from '../../tasks/app-tasks.ts'
 import { appendLatencySample, type LatencySample, ProduceLatencyChart } from './latency-chart.tsx'
 import { savedField, useFieldHandle, useTabState } from '../../tab-state/tab-state.ts'
+import { toInspectorRoute } from '../../navigation/record-route.ts'
 
 const words = texts.progress
 
@@ -113,7 +114,7 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
   if (progress === undefined && failure === undefined && !isRunning) return null
   const lastAcked = progress?.last ?? null
   const openRecord = (position: { readonly partition: number; readonly offset: number }) =>
-    openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', ...position } })
+    openPage(toInspectorRoute(connection, { ...position, topic }))
   return (
     <Section title={words.title} aside={progress !== undefined && <StateMark progress={progress} isRunning={isRunning} />}>
       <div className={styles.run}>

@@ -15,6 +15,7 @@ import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { Produced } from '../../../src-main/contract/views/records.ts'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { memoryField, useTabState } from '../../tab-state/tab-state.ts'
+import { toInspectorRoute } from '../../navigation/record-route.ts'
 
 const words = texts.sent
 
@@ -78,13 +79,7 @@ function SendLine({ connection, topic, send, onReuse }: SendLineProps) {
         <span className="muted">{formatTime(send.sentAtMs, timeZone, 'time')}</span>
         <span className="grow" />
         {hasOffset && (
-          <Button
-            tone="quiet"
-            onClick={() => {
-              const at = { kind: 'record', partition: ack.partition, offset: ack.offset } as const
-              openPage({ kind: 'topic', connection, topic, view: 'messages', at })
-            }}
-          >
+          <Button tone="quiet" onClick={() => openPage(toInspectorRoute(connection, { ...ack, topic }))}>
             {words.show}
           </Button>
         )}

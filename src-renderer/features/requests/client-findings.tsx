@@ -19,6 +19,7 @@ import styles from './requests.module.css'
 import { FindingNotes } from '../../common/monitoring/finding-notes.tsx'
 import { EarlierFindings, LibraryDefaults } from '../../common/monitoring/folded-findings.tsx'
 import { isLibraryDefault, levelTones, toLifetimeKey } from '../../common/monitoring/group-findings.tsx'
+import { FindingEvidence } from '../../common/monitoring/finding-evidence.tsx'
 
 const words = texts.doctor
 /** An application that uses a new client id per connection can cause a thousand findings. The headline still counts them all. */
@@ -122,7 +123,8 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
     <article className={styles.card} aria-label={sentence}>
       <h3>{sentence}</h3>
       <p>
-        <Status tone={tone}>{label}.</Status> {evidence}
+        <Status tone={tone}>{label}.</Status>{' '}
+        {connection === undefined ? evidence : <FindingEvidence connection={connection} finding={finding} />}
       </p>
       <Advice text={advice} />
       <p className={classes('muted', styles.cardNotes)}>

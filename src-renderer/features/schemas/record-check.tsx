@@ -7,7 +7,6 @@ import type { RecordsFit } from '../../../src-main/contract/views/registry.ts'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useTopicSummaries } from '../../bridge/use-topics.ts'
-import { PageLink } from '../../navigation/page-link.tsx'
 import { SearchSelect } from '../../widgets/controls/search-select.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
@@ -15,6 +14,7 @@ import { useSubjectTopic } from './subject-head.tsx'
 import styles from './subject.module.css'
 import { texts } from './texts.ts'
 import { savedField, useTabState } from '../../tab-state/tab-state.ts'
+import { PositionLink } from '../../navigation/position-link.tsx'
 
 const recordCounts = ['100', '1000', '10000'] as const
 
@@ -133,9 +133,7 @@ const RecordCheckResults = ({
     <ul className={styles.examples} aria-label={texts.recordCheck.examples}>
       {examples.map(({ partition, offset, problem, cause, preview }) => (
         <li key={`${partition} ${offset} ${problem}`}>
-          <PageLink route={{ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } }}>
-            {texts.recordCheck.record({ topic, partition }, offset)}
-          </PageLink>
+          <PositionLink connection={connection} position={{ topic, partition, offset }} />
           <span className="cut" title={problem}>
             {cause}
           </span>

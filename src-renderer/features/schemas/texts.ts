@@ -1,5 +1,4 @@
 import type { RepairStep } from '../../../src-main/contract/views/registry.ts'
-import { partitionName } from '../../common/topics/partition-name.ts'
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 /** Returns a compatibility level's display name. Unknown levels keep the registry's name. */
@@ -256,8 +255,6 @@ export const texts = {
       return `${formatCount(incompatible)} of ${formatLatestRecords(checked)} ${incompatible === 1 ? 'is' : 'are'} incompatible`
     },
     unchecked: (records: number, reason: string) => `${plural(records, 'record')} not checked: ${reason}`,
-    record: (partition: Parameters<typeof partitionName>[0], offset: number) =>
-      `${partitionName(partition)} @ ${formatCount(offset)}`,
     missing: (parts: string) => `Not read: ${parts}`,
   },
 

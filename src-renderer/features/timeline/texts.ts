@@ -76,7 +76,7 @@ export const texts = {
     lasted: (duration: string) => `took ${duration}`,
     between: 'Between',
     and: 'and',
-    subjects: { topic: 'Topic', group: 'Group', broker: 'Broker', transaction: 'Transaction' },
+    subjects: { topic: 'Topic', group: 'Group', broker: 'Broker', transaction: 'Transaction', record: 'First record' },
     around: 'Around that time',
     earlier: (count: number) => `${formatCount(count)} earlier…`,
     alone: 'No other listed event is within 30 seconds.',

@@ -10,6 +10,7 @@ import { PageHead } from '../../common/monitoring/headline.tsx'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { FindingLink } from '../../navigation/finding-link.tsx'
 import { FindingNotes } from '../../common/monitoring/finding-notes.tsx'
+import { FindingEvidence } from '../../common/monitoring/finding-evidence.tsx'
 
 interface TimelineHeadProps {
   readonly connection: string
@@ -42,7 +43,7 @@ export function TimelineHead({ connection, view, periodHeadline, filter }: Timel
       rest=""
       note={
         <>
-          {rest} <FindingNotes finding={finding} />
+          <FindingEvidence connection={connection} finding={finding} text={rest} /> <FindingNotes finding={finding} />
         </>
       }
       isOneLine

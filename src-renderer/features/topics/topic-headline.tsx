@@ -28,7 +28,7 @@ export function TopicHeadline({ connection, diagnosis, showsOnlyTopicProblems }:
   const furtherAlarms = listAlarms(diagnosis).slice(1, listedMax)
   return (
     <div className={styles.sentence}>
-      <VerdictHeadline verdict={verdict} isSmall />
+      <VerdictHeadline connection={connection} verdict={verdict} isSmall />
       {isAboutAnotherPage && <FindingLink connection={connection} about={verdictSubject} />}
       {!showsOnlyTopicProblems && furtherAlarms.length > 0 && (
         <p className="muted">Also: {furtherAlarms.map(it => it.sentence).join(' ')}</p>

@@ -19,6 +19,7 @@ import { texts } from './texts.ts'
 import styles from './held.module.css'
 import type { Sentence } from '../../common/monitoring/sentence.ts'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
+import { toInspectorRoute } from '../../navigation/record-route.ts'
 
 const blockingTexts = texts.blocking
 const endTexts = blockingTexts.expectedEnd
@@ -155,16 +156,8 @@ export function OtherBlockers({ blockers, onShow, ...rest }: OtherBlockersProps)
 }
 
 /** Returns the route to the first record that consumers cannot read yet. */
-export const firstHeldRecordRoute = (
-  connection: string,
-  { topic, partition, lastStableOffset: offset }: HeldPartition,
-): Route => ({
-  kind: 'topic',
-  connection,
-  topic,
-  view: 'messages',
-  at: { kind: 'record', partition, offset },
-})
+export const firstHeldRecordRoute = (connection: string, { topic, partition, lastStableOffset: offset }: HeldPartition): Route =>
+  toInspectorRoute(connection, { topic, partition, offset })
 
 /** Lists everything that a transaction blocks, and explains why. */
 export const HeldPartitionList = ({

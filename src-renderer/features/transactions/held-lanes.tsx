@@ -7,6 +7,7 @@ import { useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { useLastDefined } from '../../widgets/use-debounced.ts'
+import { firstHeldRecordRoute } from './blocker-list.tsx'
 import { estimateHeldOverTime, type BlockingTransaction } from './blocking-transactions.ts'
 import { LaneRow } from './lanes.tsx'
 import { texts } from './texts.ts'
@@ -63,7 +64,11 @@ export function HeldLanes({ connection, blocker, range, asOfMs }: HeldLanesProps
           key={group}
           name={<PageLink route={{ kind: 'group', connection, group }}>{group}</PageLink>}
           note={words.group}
-          end={words.waitsAt(heldPartition.lastStableOffset)}
+          end={
+            <PageLink route={firstHeldRecordRoute(connection, heldPartition)}>
+              {words.waitsAt(heldPartition.lastStableOffset)}
+            </PageLink>
+          }
         >
           <span className={styles.waits} style={{ left }} />
           <i className={styles.cause} style={{ left }} />

@@ -1,10 +1,12 @@
 // Builds the event list in a transaction's details. A span is one transaction from its start to its end. Its `steps` are the state
 // changes that the coordinator has logged, each with the partitions that it `added`.
 import { partitionName } from '../../common/topics/partition-name.ts'
+import type { PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 import type { TransactionBatch } from '../../../src-main/contract/views/transactions.ts'
 import { texts } from './texts.ts'
 import { partitionNames } from './transaction-columns.tsx'
 import type { TransactionSpan } from './transaction-spans.ts'
+import { formatSeekPosition } from '../../../src-main/shared/seek/seek-target.ts'
 
 const words = texts.detail.steps
 
@@ -15,6 +17,8 @@ export interface SpanEvent {
   readonly kind: 'coordinator' | 'records' | 'marker'
   /** The partition that was written to, or null for a coordinator step. */
   readonly partition: string | null
+  /** Where the batch starts. */
+  readonly position?: PartitionPosition
 }
 
 /** Lists everything that happened in a transaction, in order: the coordinator's state changes and the producer's batches. */
@@ -78,11 +82,12 @@ function selectInPartition(
 function toBatchEvent({ decidedAtMs }: TransactionSpan, batch: TransactionBatch, addedAtMs: number): SpanEvent {
   const { kind, records, baseOffset } = batch
   const name = partitionName(batch)
-  const text = kind === 'records' ? words.records(records, name, baseOffset) : words[kind](name)
+  const position = { topic: batch.topic, partition: batch.partition, offset: baseOffset }
+  const text = kind === 'records' ? words.records(records, formatSeekPosition(position)) : words[kind](name)
   // Producers set record timestamps, so clamp each batch between the time its partition was added and the decision.
   const latestMs = decidedAtMs ?? Math.max(batch.atMs, addedAtMs)
   const atMs = kind === 'records' ? Math.min(Math.max(batch.atMs, addedAtMs), latestMs) : batch.atMs
-  return { key: `${name} ${baseOffset}`, atMs, text, kind: kind === 'records' ? 'records' : 'marker', partition: name }
+  return { key: `${name} ${baseOffset}`, atMs, text, kind: kind === 'records' ? 'records' : 'marker', partition: name, position }
 }
 
 /** The order of events with the same time: began, partitions added, records, the decision to commit or abort, markers, complete. */

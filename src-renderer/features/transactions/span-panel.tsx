@@ -16,6 +16,7 @@ import { offsetsTopic, type BlockingTransaction } from './blocking-transactions.
 import { listSpanEvents, type SpanEvent } from './span-events.ts'
 import { texts } from './texts.ts'
 import type { TransactionSpan } from './transaction-spans.ts'
+import { LinkedPositions } from '../../navigation/position-link.tsx'
 import styles from './transactions.module.css'
 
 const words = texts.detail
@@ -61,7 +62,7 @@ export function SpanPanel({ connection, span, blocker, loadFromMs, nowMs, onClos
           <X aria-hidden />
         </IconButton>
       </div>
-      <SpanEventList lines={lines} startedAtMs={startedAtMs} />
+      <SpanEventList connection={connection} lines={lines} startedAtMs={startedAtMs} />
       {span.startedAtMs < loadFromMs && <p className="muted">{words.noHistory}</p>}
       {batchesCall.failure !== undefined && <FailureText failure={batchesCall.failure} />}
       {batchesCall.data?.isCut === true && <p className="muted">{words.writesOmitted}</p>}
@@ -102,12 +103,24 @@ function IfAborted({ connection, blocker }: { readonly connection: string; reado
   )
 }
 
-const SpanEventList = ({ lines, startedAtMs }: { readonly lines: readonly SpanEvent[]; readonly startedAtMs: number }) => (
+interface SpanEventListProps {
+  readonly connection: string
+  readonly lines: readonly SpanEvent[]
+  readonly startedAtMs: number
+}
+
+const SpanEventList = ({ connection, lines, startedAtMs }: SpanEventListProps) => (
   <ol className={styles.story}>
     {lines.slice(0, linesMax).map(line => (
       <li key={line.key} data-kind={line.kind}>
         <span className="mono faint">{words.after(line.atMs - startedAtMs)}</span>
-        <span>{line.text}</span>
+        <span>
+          <LinkedPositions
+            connection={connection}
+            text={line.text}
+            positions={line.position === undefined ? [] : [line.position]}
+          />
+        </span>
       </li>
     ))}
     {lines.length > linesMax && (

@@ -115,8 +115,7 @@ export const texts = {
     steps: {
       began: 'Transaction began',
       added: (names: string) => `Added ${names}`,
-      records: (records: number, partition: string, offset: number) =>
-        `${plural(records, 'record')} to ${partition} at offset ${formatCount(offset)}`,
+      records: (records: number, position: string) => `${plural(records, 'record')} to ${position}`,
       prepareCommit: 'Commit decided and logged by the coordinator',
       prepareAbort: 'Abort decided and logged by the coordinator',
       commit: (partition: string) => `Commit marker in ${partition}`,

@@ -233,7 +233,7 @@ async function showShopMembers(page: Page): Promise<void> {
   await expect(members.filter({ hasText: /billing-[12]/ })).toHaveCount(2)
   // Only committed offsets can be reset.
   await page.getByRole('tab', { name: /^Offsets/ }).click()
-  const committed = page.getByRole('table', { name: 'Committed offsets' }).getByRole('row')
+  const committed = page.getByRole('grid', { name: 'Committed offsets' }).getByRole('row')
   await expect(committed.filter({ hasText: 'orders' }).first()).toBeVisible()
   await page.getByRole('tab', { name: /^Members/ }).click()
   await page.getByRole('button', { name: 'Reset offsets…' }).click()

@@ -71,7 +71,7 @@ test('skips a poison record in at most four clicks, and replays from a record, i
       /keeps retrying.*brokerbench consumer-groups -b /s,
     )
     await goTo(page, 'Overview')
-    await expect(page.getByRole('heading', { name: `invoicer keeps retrying offset 2 of ${topic}-1.` })).toBeVisible()
+    await expect(page.getByRole('heading', { name: `invoicer keeps retrying ${topic}-1 @ 2.` })).toBeVisible()
     await skip.click()
     await expect(dialog).toContainText(poison)
     await expect(dialog).toContainText('Only this record will be skipped.')

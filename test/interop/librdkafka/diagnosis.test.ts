@@ -132,7 +132,7 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
   it('retries one record for ever', async context => {
     const { diagnosis, says, start } = await scene(context, 'retry')
     start('retry-1', { retries: [1, 70] })
-    await says(/^retry-1 keeps retrying offset 70 of retry-1\./)
+    await says(/^retry-1 keeps retrying retry-1 @ 70\./)
     await context.expect.poll(async () => (await diagnosis())?.standing, patiently).toMatchObject([{ partition: 1, offset: 70 }])
   })
 

@@ -29,6 +29,6 @@ it('names the record after the transaction marker at which a consumer keeps rest
   s.repeat(8, 3_000, () => s.start().resume(5).fetch(5, marker(7, true), batch(9)).close())
   const oddRecords = { at: () => undefined, findFirstRecord: () => 6 }
   expect(doctorFindings(s.traffic.activity('all'), topics, { oddRecords })).toMatchObject([
-    { sentence: 'app keeps retrying offset 6 of orders-0.', about: { records: [{ offset: 6 }] } },
+    { sentence: 'app keeps retrying orders-0 @ 6.', about: { records: [{ offset: 6 }] } },
   ])
 })

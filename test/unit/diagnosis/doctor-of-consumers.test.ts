@@ -218,7 +218,7 @@ function again(s: Stage, consumer: FakeConsumer, offset: number, times = 4): Fak
 }
 
 table('the same records again', [
-  ['after each seek', s => again(s, s.start().resume(5), 5), 'poison-record', 'offset 5 of orders-0'],
+  ['after each seek', s => again(s, s.start().resume(5), 5), 'poison-record', 'orders-0 @ 5'],
   ['after each crash', s => s.repeat(4, 500, () => again(s, s.start().resume(5), 5, 1).close()), 'poison-record', '4 times'],
   [
     'before the first commit',
@@ -232,7 +232,7 @@ table('the same records again', [
       for (const member of [...members, ...members]) again(s, member, 5, 2)
     },
     'poison-record',
-    'offset 5 of orders-0',
+    'orders-0 @ 5',
   ],
   [
     'while another group with the same client id keeps fetching',

@@ -38,8 +38,8 @@ it.each([5, 8].flatMap(offset => ['in turn', 'at once', 'after each crash'].map(
       consumers = start()
     })
     expect(listStuck(s)).toEqual([
-      `problem audit: audit keeps retrying offset ${offset} of orders-0.`,
-      'problem billing: billing keeps retrying offset 5 of orders-0.',
+      `problem audit: audit keeps retrying orders-0 @ ${offset}.`,
+      'problem billing: billing keeps retrying orders-0 @ 5.',
     ])
   },
 )
@@ -48,18 +48,18 @@ it('blames the group that keeps crashing, not an idle one with the same client i
   const s = staged()
   const idle = startGroup(s, 'audit', 5)
   s.repeat(20, 2_000, () => [idle.fetch(15), startGroup(s, 'billing', 5).fetch(5, tenRecords).close()])
-  expect(listStuck(s)).toEqual(['problem billing: billing keeps retrying offset 5 of orders-0.'])
+  expect(listStuck(s)).toEqual(['problem billing: billing keeps retrying orders-0 @ 5.'])
 })
 
 it.each([
-  [5, 'offset 5', { kind: 'skip', group: 'billing', topic: 'orders', partition: 0, offset: 5 }],
-  [9, 'the records from offset 5', undefined],
+  [5, 'orders-0 @ 5', { kind: 'skip', group: 'billing', topic: 'orders', partition: 0, offset: 5 }],
+  [9, 'the records from orders-0 @ 5', undefined],
 ])('with an odd record at offset %i, the headline names %s', (offset, retried, action) => {
   const s = staged()
   s.repeat(20, 2_000, () => startGroup(s, 'billing', 5).fetch(5, tenRecords).close())
   const at = () => ({ offset, what: 'is odd', sentence: '', fix: '', isCandidate: true })
   const findings = doctorFindings(s.traffic.activity('all'), topics, { oddRecords: { at } })
-  expect(findings.find(it => it.id === 'poison-record')?.sentence).toBe(`app keeps retrying ${retried} of orders-0.`)
+  expect(findings.find(it => it.id === 'poison-record')?.sentence).toBe(`app keeps retrying ${retried}.`)
   expect(findings.find(it => it.id === 'poison-record')?.action).toEqual(action)
 })
 

@@ -14,6 +14,7 @@ import { flag, typedInteger, text } from '../../shell/options.ts'
 import { schemaOptions } from './command-decoding.ts'
 import { createEmptyResult, followIfReadable, parseExplainedRecord } from './read-history.ts'
 import { parseOptionalTopic, printNotes, selectionOptions } from './selection-options.ts'
+import { formatSeekPosition } from '../../../shared/seek/seek-target.ts'
 
 const options = {
   topic: selectionOptions.topic,
@@ -68,7 +69,7 @@ export function formatHistory(history: RecordHistory, command?: ActionCommand): 
   const timeWidth = widthOf([...events, ...consumers.flatMap(it => it.events)].map(formatTime))
   const formatEvent = (event: HistoryEvent) =>
     `  ${formatTime(event).padEnd(timeWidth)}  ${event.text}${event.memberId === null ? '' : ` Member: ${event.memberId}`}`
-  const recordName = position === null ? topic : `${topic}-${position.partition} @ ${position.offset}`
+  const recordName = position === null ? topic : formatSeekPosition({ ...position, topic })
   const title = record?.key ? `${recordName}, key ${record.key.text}` : recordName
   const isRecordKnown = position !== null || events.length > 0
   const paragraphs = [
@@ -100,7 +101,7 @@ function formatHeadline({ main: summary, rest: details, fix }: RecordHistory['he
 
 function formatOlderMatches(topic: string, matches: RecordHistory['matches']): string[] {
   if (matches === null || matches.others.length === 0) return []
-  const positions = matches.others.map(it => `${topic}-${it.partition} @ ${it.offset}`)
+  const positions = matches.others.map(it => formatSeekPosition({ ...it, topic }))
   return [`Older matches: ${positions.join(', ')}${matches.hasMore ? ', and possibly more' : ''}`]
 }
 
@@ -108,7 +109,10 @@ function formatOlderMatches(topic: string, matches: RecordHistory['matches']): s
 function formatDownstream({ summary, hops }: Downstream): string[] {
   const lines = hops.flatMap(({ from, consumer, topic, text, rows }) => [
     `  ${from} -> ${consumer} -> ${topic ?? '?'}: ${text}`,
-    ...rows.map(row => `    ${topic}-${row.partition} @ ${row.offset}${row.transaction === null ? '' : ` (${row.transaction})`}`),
+    ...rows.map(
+      row =>
+        `    ${formatSeekPosition({ ...row, topic: topic ?? '?' })}${row.transaction === null ? '' : ` (${row.transaction})`}`,
+    ),
   ])
   return ['', `Downstream: ${summary}`, ...lines]
 }

@@ -2,6 +2,7 @@ import type { Failure, RejectionCode } from '../../../contract/failure.ts'
 import type { ProducedRange } from '../../../contract/views/records.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { CommandApi } from '../../connection/command-api.ts'
+import { formatSeekPosition } from '../../../shared/seek/seek-target.ts'
 
 /** What the brokers have acknowledged. `--json` prints this. */
 export interface ProduceResult {
@@ -22,6 +23,8 @@ const describeOffsets = ({ firstOffset, lastOffset }: ProducedRange): string =>
 export function describeProduced({ topic, records, partitions }: ProduceResult): string {
   const summary = `Produced ${plural(records, 'record')} to ${topic}`
   const [first] = partitions
+  if (first !== undefined && records === 1)
+    return `Produced 1 record to ${formatSeekPosition({ topic, partition: first.partition, offset: first.firstOffset })}.`
   if (first !== undefined && partitions.length === 1)
     return `${summary}, partition ${first.partition}, ${describeOffsets(first)}.`
   const lines = partitions

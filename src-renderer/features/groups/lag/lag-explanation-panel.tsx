@@ -4,11 +4,9 @@ import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
 import { fillPointGaps, toStoredLagPoints } from '../../../charts/lag-points.ts'
 import { PastLagNote } from '../../../common/monitoring/past-lag-note.tsx'
 import { usePastLag, type RebuiltLag } from '../../../common/monitoring/use-past-lag.ts'
-import { partitionName } from '../../../common/topics/partition-name.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
-import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import { dayMs } from '../../../../src-main/shared/time/time-units.ts'
 import { Status } from '../../../widgets/display/marks.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
@@ -18,6 +16,7 @@ import styles from './lag.module.css'
 import { FindingNotes } from '../../../common/monitoring/finding-notes.tsx'
 import { toLifetimeKey } from '../../../common/monitoring/group-findings.tsx'
 import { listAlarmsDuring } from '../finding-lifetimes.ts'
+import { formatSeekPosition } from '../../../../src-main/shared/seek/seek-target.ts'
 
 const words = texts.explanation
 
@@ -100,9 +99,7 @@ export function LagExplanationPanel({
       {longestStall !== undefined && !longestStall.isDeleted && !account.isLoading && (
         <div className={styles.record}>
           <h3>{longestStall.isProbable ? words.nextRecord : words.record}</h3>
-          <p className="mono">
-            {partitionName(longestStall)} @ {formatCount(longestStall.offset)}
-          </p>
+          <p className="mono">{formatSeekPosition(longestStall)}</p>
           <div className={styles.buttons}>
             <Button
               tone="primary"

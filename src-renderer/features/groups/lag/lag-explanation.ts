@@ -7,7 +7,7 @@ import { isInRange } from '../../../../src-main/shared/past-lag.ts'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
 import { firstAtOrAfter, greatestValue, type ChartPoint, type TimeRange } from '../../../charts/series.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
-import { formatCount, formatDuration, plural } from '../../../../src-main/shared/text/numbers.ts'
+import { formatDuration, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { formatLag } from '../../../../src-main/shared/wording/lag-text.ts'
 import {
   describeCommitPeriod,
@@ -18,6 +18,7 @@ import {
 import { fromLagPoint } from '../../../charts/lag-points.ts'
 import type { Tone } from '../../../widgets/display/marks.tsx'
 import { omitWatched } from '../past-lag.ts'
+import { formatSeekPosition } from '../../../../src-main/shared/seek/seek-target.ts'
 
 interface ExplanationStep {
   readonly atMs: number
@@ -186,7 +187,7 @@ function buildSkipSteps(skips: readonly SkippedRecords[]): ExplanationStep[] {
   const [first] = skips
   if (first === undefined) return []
   const othersNote = skips.length === 1 ? '' : `, and ${plural(skips.length - 1, 'more jump')}`
-  const note = `from ${partitionName(first)} @ ${formatCount(first.fromOffset)}${othersNote}`
+  const note = `from ${formatSeekPosition({ ...first, offset: first.fromOffset })}${othersNote}`
   return [
     {
       atMs: first.atMs,
@@ -226,7 +227,7 @@ function buildStallSteps(stalls: readonly Stall[], longest: Stall | undefined): 
     if (stall === undefined) return []
     const otherCount = stalls.filter(it => it !== stall && Math.abs(it.fromMs - stall.fromMs) < simultaneousMs).length
     const othersNote = otherCount === 0 ? '' : `, and ${plural(otherCount, 'more partition')}`
-    const title = `${stall.isProbable ? 'No progress from' : 'Stuck at'} ${partitionName(stall)} @ ${formatCount(stall.offset)}`
+    const title = `${stall.isProbable ? 'No progress from' : 'Stuck at'} ${formatSeekPosition(stall)}`
     return [{ atMs: stall.fromMs, title, note: `for ${formatDuration(durationOf(stall))}${othersNote}`, tone: 'warn' as const }]
   })
 }

@@ -36,6 +36,7 @@ import { useRebalanceMarks } from '../../../timeline/use-rebalance-marks.ts'
 import styles from './lag.module.css'
 import { lagUnitField, totalLagSeriesId, useLagChart } from './use-lag-chart.ts'
 import { FindingNotes } from '../../../common/monitoring/finding-notes.tsx'
+import { FindingEvidence } from '../../../common/monitoring/finding-evidence.tsx'
 
 const pageTexts = texts.lagPage
 
@@ -208,7 +209,7 @@ function LagHeadline({ connection, lines, causes }: LagHeadlineProps) {
   if (worstFinding === undefined) return null
   const group = worstFinding.groups[0] ?? ''
   const otherAffectedCount = troubled.size - Number(troubled.has(group))
-  const { level, sentence, evidence, about } = worstFinding
+  const { level, sentence, about } = worstFinding
   const chartedGroups = lines.map(line => line.group)
   // The headline has a `main` sentence that names the group, and a second one (`rest`) that counts the other groups with findings.
   return (
@@ -218,7 +219,7 @@ function LagHeadline({ connection, lines, causes }: LagHeadlineProps) {
       rest={otherAffectedCount === 0 ? '' : pageTexts.others(otherAffectedCount)}
       note={
         <>
-          {evidence} <FindingNotes finding={worstFinding} />
+          <FindingEvidence connection={connection} finding={worstFinding} /> <FindingNotes finding={worstFinding} />
         </>
       }
       wraps

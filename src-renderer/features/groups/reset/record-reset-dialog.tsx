@@ -5,7 +5,6 @@ import type { TopicConsumer } from '../../../../src-main/contract/views/topics.t
 import { type CallState, useCall } from '../../../bridge/use-call.ts'
 import { useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
 import { type RecordReset, showRecordReset, useRecordReset } from '../../../common/records/record-reset.tsx'
-import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Select } from '../../../widgets/controls/select.tsx'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { texts as groupTexts } from '../texts.ts'
@@ -13,6 +12,7 @@ import { findConsumerOffset, inferGroup, reviewRecordReset, targetOffset } from 
 import { ResetSteps, useGroupDetail } from './reset-dialog.tsx'
 import styles from './reset.module.css'
 import { texts } from './texts.ts'
+import { formatSeekPosition } from '../../../../src-main/shared/seek/seek-target.ts'
 
 const recordTexts = texts.record
 const previewCharsMax = 300
@@ -46,7 +46,7 @@ function OpenDialog({ request }: { readonly request: RecordReset }) {
   const target = { kind: 'offset', offset: targetOffset(request) } as const
   return (
     <ResetSteps
-      title={recordTexts.title[kind](partitionName(request), offset)}
+      title={recordTexts.title[kind](formatSeekPosition(request))}
       connection={connection}
       detail={groupDetail}
       input={group === undefined ? null : { connection, group, target, scope: [{ topic, partitions: [partition] }] }}

@@ -23,8 +23,8 @@ export const texts = {
    */
   record: {
     title: {
-      skip: (partition: string, offset: number) => `Skip ${partition} @ ${formatCount(offset)}`,
-      replay: (partition: string, offset: number) => `Replay from ${partition} @ ${formatCount(offset)}`,
+      skip: (position: string) => `Skip ${position}`,
+      replay: (position: string) => `Replay from ${position}`,
     },
     apply: { skip: 'Skip', replay: 'Replay' },
     value: 'Value',

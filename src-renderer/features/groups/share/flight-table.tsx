@@ -1,26 +1,23 @@
 // The table of a share group's in-flight records. Each row is a record that a member has acquired (the row has a `lock`), that is waiting
 // to be redelivered, or that was recently archived after a rejection or too many deliveries (the row has a `drop`).
 import { useMemo } from 'react'
-import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
 import type { GroupMember } from '../../../../src-main/contract/views/groups.ts'
 import type { PartitionFlight } from '../../../../src-main/contract/views/in-flight.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useDecoderChoices } from '../../../common/decoders/decoder-choice.ts'
-import { partitionName } from '../../../common/topics/partition-name.ts'
 import { EmptyState } from '../../../widgets/display/states.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { type FlightRow, buildFlightRows } from './flight.ts'
 import { texts } from './texts.ts'
+import { formatSeekPosition } from '../../../../src-main/shared/seek/seek-target.ts'
 import styles from './share.module.css'
 
 const tableTexts = texts.table
 /** Deliveries are drawn as one dot for each allowed attempt, unless the delivery limit is higher than this. */
 const dotsMax = 10
 const keyCharsMax = 200
-
-const formatRecordName = (row: PartitionPosition): string => `${partitionName(row)} @ ${formatCount(row.offset)}`
 
 /** Fetches one record's key. The list is virtualized, so only visible rows do this. */
 function KeyCell({ connection, topic, partition, offset }: PartitionPosition & { readonly connection: string }) {
@@ -79,7 +76,7 @@ const DeliveriesCell = ({ deliveryCount, limit, comesBack, drop }: FlightRow) =>
 )
 
 const buildColumns = (connection: string): readonly Column<FlightRow>[] => [
-  { id: 'record', title: tableTexts.record, widthPx: 170, grows: true, mono: true, value: formatRecordName },
+  { id: 'record', title: tableTexts.record, widthPx: 170, grows: true, mono: true, value: formatSeekPosition },
   {
     id: 'key',
     title: tableTexts.key,
@@ -122,7 +119,7 @@ export function FlightTable({ connection, partitions, members, isComplete, onOpe
       rowNoun={tableTexts.rowNoun}
       rows={rows}
       columns={columns}
-      rowKey={row => (row.drop === undefined ? formatRecordName(row) : `${formatRecordName(row)} dropped`)}
+      rowKey={row => (row.drop === undefined ? formatSeekPosition(row) : `${formatSeekPosition(row)} dropped`)}
       storageKey="share-flight"
       onOpen={onOpen}
       rowMenu={row => [{ label: tableTexts.open, hint: 'Enter', run: () => onOpen(row) }]}

@@ -20,6 +20,7 @@ import { headerMeanings, recordMeanings } from './field-meanings.ts'
 import type { Replica } from '../use-batches.ts'
 import styles from '../storage.module.css'
 import { BatchRecordList, batchRecordsPerPage } from './batch-record-list.tsx'
+import { toInspectorRoute } from '../../../navigation/record-route.ts'
 
 const pagingField = savedField('storage.batchPage', z.object({ selection: z.string(), page: z.int() }), {
   selection: '',
@@ -116,8 +117,7 @@ interface RecordBytesProps {
 function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
   const state = useCall('storage.record', { ...replica, segment, position, record })
   const { connection, topic, partition } = replica
-  const openMessage = (offset: number) =>
-    openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
+  const openMessage = (offset: number) => openPage(toInspectorRoute(connection, { topic, partition, offset }))
   return (
     <Loaded state={state} lines={4}>
       {({ offset, sizeBytes, bytes, fields }) => (

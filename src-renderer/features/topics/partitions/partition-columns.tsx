@@ -17,6 +17,7 @@ import {
   formatLastStableOffset,
 } from './partition-texts.ts'
 import { texts } from '../texts.ts'
+import { PositionLink, LogBoundLink } from '../../../navigation/position-link.tsx'
 
 const words = texts.partitions
 const titles = words.columns
@@ -40,6 +41,7 @@ interface PartitionWidths {
 
 export const partitionColumns = (
   connection: string,
+  topic: string,
   widths: PartitionWidths,
   isTiered: boolean,
 ): readonly Column<PartitionView>[] => [
@@ -68,16 +70,21 @@ export const partitionColumns = (
     hint: words.inSyncHint,
     render: inSyncCell,
   },
-  { ...numberColumn('start', titles.start, { widthPx: widths.start, value: getStartOffset }), spare: 4 },
+  {
+    ...numberColumn('start', titles.start, { widthPx: widths.start, value: getStartOffset }),
+    spare: 4,
+    render: row => <LogBoundLink connection={connection} log={{ ...row, topic }} bound="startOffset" />,
+  },
   {
     ...numberColumn('end', titles.end, { widthPx: widths.end, value: getEndOffset }),
     hint: words.endHint,
+    render: row => <LogBoundLink connection={connection} log={{ ...row, topic }} bound="endOffset" />,
   },
   {
     ...numberColumn('stable', titles.stable, { widthPx: widths.stable, value: row => row.lastStableOffset }),
     hint: words.stableHint,
     spare: 2,
-    render: stableCell,
+    render: row => stableCell(row, connection, topic),
   },
   {
     ...numberColumn('records', titles.records, { widthPx: widths.records, value: offsetCountOf }),
@@ -163,11 +170,20 @@ function chooseIsrTone(row: PartitionView): 'muted' | 'warn' | 'bad' {
   return hasReplicaProblem(row) ? 'bad' : 'warn'
 }
 
-function stableCell(row: PartitionView) {
-  const title = isBlockedByTransaction(row) ? words.heldBack : formatCount(row.lastStableOffset)
+/** A last stable offset before the end is where the oldest open transaction starts. */
+function stableCell(row: PartitionView, connection: string, topic: string) {
+  const { partition, lastStableOffset: offset } = row
+  if (offset === null || !isBlockedByTransaction(row))
+    return (
+      <span className="muted" title={formatCount(offset)}>
+        {formatLastStableOffset(row)}
+      </span>
+    )
   return (
-    <span className={isBlockedByTransaction(row) ? 'warn' : 'muted'} title={title}>
-      {formatLastStableOffset(row)}
+    <span className="warn" title={words.heldBack}>
+      <PositionLink connection={connection} position={{ topic, partition, offset }}>
+        {formatCount(offset)}
+      </PositionLink>
     </span>
   )
 }

@@ -136,8 +136,8 @@ function useColumns(connection: string, topic: string, partitions: readonly Part
   const widths = useMemo(() => computePartitionWidths(partitions), [partitions])
   const { leader, replicas, inSync, start, end, stable, records } = widths
   return useMemo(
-    () => partitionColumns(connection, { leader, replicas, inSync, start, end, stable, records }, isTiered),
-    [connection, leader, replicas, inSync, start, end, stable, records, isTiered],
+    () => partitionColumns(connection, topic, { leader, replicas, inSync, start, end, stable, records }, isTiered),
+    [connection, topic, leader, replicas, inSync, start, end, stable, records, isTiered],
   )
 }
 

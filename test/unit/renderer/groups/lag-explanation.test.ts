@@ -28,7 +28,7 @@ it('explains a peak in order: who left, how long partitions stalled, and at whic
   expect(story.about).toBe('2 partitions stalled, for up to 1 min 3 s.')
   expect(story.longest?.offset).toBe(48_124)
   expect(story.steps.map(({ title }) => title)).toEqual([
-    'Stuck at orders-4 @ 48,124',
+    'Stuck at orders-4 @ 48124',
     'b left',
     'Lag of 7,560 records',
     'Caught up',

@@ -83,7 +83,7 @@ describe('the summary of a record', () => {
   ])('shows the age for the timestamp %d as %s', (timestampMs, age) => expect(valueOf({ timestampMs }, 'Age')).toBe(age))
 
   it('shows position and time, and the checksum only if it is wrong', () => {
-    expect(valueOf({}, 'Record')).toBe(`${detail.topic}-3 @ 88,418`)
+    expect(valueOf({}, 'Record')).toBe(`${detail.topic}-3 @ 88418`)
     expect(valueOf({}, 'Timestamp')).toBe('2026-11-20 15:03:00.012')
     expect(valueOf({}, 'Size')).toMatch(/ B, lz4 3\.1×$/)
     expect(valueOf({}, 'CRC')).toBeUndefined()

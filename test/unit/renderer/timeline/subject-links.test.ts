@@ -25,7 +25,10 @@ it('links an event to the exact page and position that explains it', () => {
       ['orders-3', '#/local/topic/orders/partitions/partition/3'],
       ['1', '#/local/overview/broker/1'],
     ],
-    [['orders-3', '#/local/topic/orders/storage/partition/3/segment/88000']],
+    [
+      ['orders-3', '#/local/topic/orders/storage/partition/3/segment/88000'],
+      ['orders-3 @ 88000', expect.stringContaining('/orders/messages/record/3/88000/')],
+    ],
     [
       ['orders-3', '#/local/topic/orders/storage/partition/3/broker/2'],
       ['2', '#/local/overview/broker/2'],

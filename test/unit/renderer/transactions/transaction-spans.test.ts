@@ -160,7 +160,7 @@ describe('the events of a transaction', () => {
     expect(listSpanEvents(committed, written).map(it => it.text)).toEqual([
       'Transaction began',
       'Added orders-0',
-      '2 records to orders-0 at offset 3',
+      '2 records to orders-0 @ 3',
       'Commit decided and logged by the coordinator',
       'Commit marker in orders-0',
       'Complete: all markers are written',
