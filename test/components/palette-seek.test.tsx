@@ -39,7 +39,7 @@ async function renderItems(text: string) {
 const [time, search] = [/: records of orders/, /^Find in all topics/]
 
 it.each([
-  ['failed: refunds-1@1204', [/^refunds-1 @ 1,204: record$/, search]],
+  ['failed: refunds-1@1204', [/^refunds-1 @ 1204: record$/, search]],
   ['offset 7', [/^orders-0 @ 7/, /^orders-1 @ 7/, search]],
   ['offset 10', [/^orders-1 @ 10/, search]],
   ['offset 20', [search]],

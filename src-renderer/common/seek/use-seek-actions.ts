@@ -13,7 +13,6 @@ import { useCall } from '../../bridge/use-call.ts'
 import { recallPartitionCounts, toPartitionCounts, useTopicSummaries } from '../../bridge/use-topics.ts'
 import { useConnections } from '../cluster/connections.ts'
 import { describeRange } from '../time/range-text.ts'
-import { positionName } from '../topics/partition-name.ts'
 import type { Route } from '../../navigation/pages.ts'
 import { toInspectorRoute } from '../../navigation/record-route.ts'
 import { openPage } from '../../navigation/tabs.ts'
@@ -126,7 +125,7 @@ function buildPositionAction(connection: string, position: SeekPosition, topics:
   const { topic, partition, offset, untilOffset } = position
   if (partition !== null && untilOffset === undefined) {
     const record = { topic, partition, offset }
-    return navigateAction({ label: positionName(record), hint: 'record' }, toInspectorRoute(connection, record))
+    return navigateAction({ label: formatSeekPosition(record), hint: 'record' }, toInspectorRoute(connection, record))
   }
   const partitions = partition === null ? Array.from({ length: topics.get(topic) ?? 0 }, (_, index) => index) : [partition]
   const offsets = partitions.map(it => ({ partition: it, offset, untilOffset: untilOffset ?? offset + 1 }))

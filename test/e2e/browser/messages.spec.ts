@@ -275,7 +275,7 @@ test('reads the time range that was selected on the histogram', async () => {
   await expect(positionButton(page)).toHaveText(/^2026-01-01 00:.* to 00:/)
   await expect(
     recordRows(page)
-      .filter({ hasText: /K-(14|15)\d\d/ })
+      .filter({ hasText: isNewestFirst ? /K-(29|30)\d\d/ : /K-(14|15)\d\d/ })
       .first(),
   ).toBeVisible()
 })

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { formatSeekPosition, parseSeekTarget } from '../../../src-main/shared/seek/seek-target.ts'
-import { positionName } from '../../../src-renderer/common/topics/partition-name.ts'
 
 const topics = new Map(Object.entries({ carts: 6, 'carts-1': 2, 'carts.dlt': 6, 'stock-2026': 4, stock: 3, single: 1 }))
 const nowMs = Date.parse('2027-03-10T12:00:00Z')
@@ -192,8 +191,8 @@ it('reads back every position that the product prints', () => {
     .constantFrom(...topics)
     .chain(([topic, count]) => fc.record({ topic: fc.constant(topic), partition: fc.nat(count - 1), offset: fc.nat(10 ** 9) }))
   fc.assert(
-    fc.property(anyPosition, fc.constantFrom(formatSeekPosition, positionName), (position, format) => {
-      expect(parse(`stuck at ${format(position)}.`, 'single').positions).toEqual([position])
+    fc.property(anyPosition, position => {
+      expect(parse(`stuck at ${formatSeekPosition(position)}.`, 'single').positions).toEqual([position])
     }),
     { numRuns: 500, seed: 152 },
   )

@@ -13,7 +13,7 @@ import { CoverageNotice } from '../../../common/records/coverage-notice.tsx'
 import { createGap, toCoverage } from '../../../../src-main/shared/gaps.ts'
 import type { Gap } from '../../../../src-main/contract/coverage.ts'
 import { texts as commonTexts } from '../../../common/texts.ts'
-import { positionName } from '../../../common/topics/partition-name.ts'
+import { formatSeekPosition } from '../../../../src-main/shared/seek/seek-target.ts'
 import { openRecordHistory } from '../../../navigation/record-history.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { findAbsentOffset } from '../reading/absent-offset.ts'
@@ -99,7 +99,7 @@ function StartNote({ messages, note }: { readonly messages: Messages; readonly n
   const historyButton = <Button onClick={() => openRecordHistory(context.connection, record)}>{commonTexts.recordHistory}</Button>
   return (
     <Banner tone="info" actions={historyButton}>
-      {note ?? texts.grid.absent(positionName(record))}
+      {note ?? texts.grid.absent(formatSeekPosition(record))}
     </Banner>
   )
 }
