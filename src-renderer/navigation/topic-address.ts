@@ -26,6 +26,8 @@ export interface MessagesShown {
   readonly untilMs?: number
   /** Has the value `'newest'` if that range is read from its end. */
   readonly first?: string
+  /** `'newest'` or `'oldest'`: the record on top, if the list opens at its bottom. */
+  readonly top?: string
   readonly partitions?: readonly number[]
   readonly isolation?: string
   /** Has the value `'shown'` if transaction markers are listed. */
@@ -198,6 +200,7 @@ const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) 
 /** These fields of `MessagesShown` go into the URL unchanged, under their own names. */
 const messagesTextFields = [
   'first',
+  'top',
   'isolation',
   'markers',
   'query',

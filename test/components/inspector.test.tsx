@@ -63,13 +63,13 @@ const buildDetail = (value: DecodedPart | null): RecordDetail => ({
   },
 })
 
-async function renderInspector(value: DecodedPart | null, bytes = jsonBytes) {
+async function renderInspector(value: DecodedPart | null, bytes = jsonBytes, state: Partial<RecordDetail> = {}) {
   const onClose = vi.fn<() => void>()
   const onStep = vi.fn<(step: number) => void>()
   const rendered = await renderComponent(
     <Inspector connection="local" topic="parts" record={{ partition: 0, offset: 0 }} onClose={onClose} onStep={onStep} />,
     {
-      'records.detail': buildDetail(value),
+      'records.detail': { ...buildDetail(value), ...state },
       'records.bytes': { bytes, from: 0, totalBytes: bytes.length },
       'applications.ofRecord': neverRespond,
       'schemas.watch': [],
@@ -91,6 +91,15 @@ it.each([
   await user.click(screen.getByRole('button', { name: 'Copy' }))
   await user.click(screen.getByRole('menuitem', { name }))
   await waitFor(async () => expect(await navigator.clipboard.readText()).toContain(expected))
+})
+
+it.each([
+  [{ control: 'commit' }, /commit marker/, false],
+  [{ transaction: 'aborted' }, /was aborted/, true],
+] as const)('says why consumers do not receive %j', async (state, reason, offersResend) => {
+  await renderInspector(json, jsonBytes, state)
+  expect(screen.getByRole('tabpanel').textContent).toMatch(reason)
+  expect(screen.queryByRole('button', { name: 'Edit and resend' }) !== null).toBe(offersResend)
 })
 
 it('shows the bytes if the chosen decoder fails, and returns to the automatic one', async () => {

@@ -101,3 +101,11 @@ it('keeps the lines of a pasted log apart', async () => {
   await screen.findByRole('option', { name: /^refunds-0 @ 5/ })
   await screen.findByRole('option', { name: /^orders-0 @ 77/ })
 })
+
+it('puts a record before a page whose name matches the words of its error', () => {
+  const action = { label: 'orders-1 @ 4', hint: 'record', run: () => undefined }
+  const seek = { records: [action], alternatives: [], time: undefined, problems: [], namesPosition: true }
+  const text = 'cannot read orders-1 at offset 4'
+  const sections = addRecordSearch([['Pages', [{ ...action, label: text }]]], ['Manual', []], { connection: 'local', text, seek })
+  expect(sections[0]?.[1][0]).toBe(action)
+})

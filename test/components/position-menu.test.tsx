@@ -1,10 +1,10 @@
-import { screen } from '@testing-library/react'
+import { cleanup, screen } from '@testing-library/react'
 import { useEffect, useState } from 'react'
 import { expect, it } from 'vitest'
 import { readsFromNewest } from '../../src-main/shared/fields/view-order.ts'
 import { PositionMenu } from '../../src-renderer/features/messages/toolbar/position-menu.tsx'
 import type { ListProps, ListState } from '../../src-renderer/features/messages/reading/list-state.ts'
-import { viewFromUrlState } from '../../src-renderer/features/messages/reading/url-state.ts'
+import { viewFromUrlState, viewToUrlState } from '../../src-renderer/features/messages/reading/url-state.ts'
 import { type MessageReading, useReading } from '../../src-renderer/features/messages/reading/use-reading.ts'
 import { findActiveRoute } from '../../src-renderer/navigation/tabs.ts'
 import { setPreferences } from '../../src-renderer/preferences/preferences.ts'
@@ -17,13 +17,17 @@ const topics = listTopics('orders', 'refunds')
 const responses = { 'topics.watch': [{ ...topics, changed: topics.changed.map(topic => ({ ...topic, partitionCount: 3 })) }] }
 
 let reading: MessageReading
+let listState: ListState
 
 function StatefulMenu({ initial }: { readonly initial?: Partial<ListState> }) {
   const [list, setList] = useState({ ...viewFromUrlState(undefined, undefined), ...initial })
   const changeList: ListProps['changeList'] = change =>
     setList(before => ({ ...before, ...(typeof change === 'function' ? change(before) : change) }))
   const current = useReading(source, { list, changeList })
-  useEffect(() => void (reading = current))
+  useEffect(() => {
+    reading = current
+    listState = list
+  })
   return <PositionMenu reading={current} />
 }
 
@@ -59,8 +63,14 @@ it.each([
       await user.keyboard('{Enter}')
     }
   }
-  expect(getTrigger().textContent).toBe(range)
-  expect([reading.isNewestFirst, readsFromNewest(reading.context)]).toEqual([top === 'newest', opensAt === 'newest'])
+  const describeList = () => [getTrigger().textContent, reading.isNewestFirst, readsFromNewest(reading.context)]
+  const expected = [range, top === 'newest', opensAt === 'newest']
+  expect(describeList()).toEqual(expected)
+
+  const fromLink = viewFromUrlState(viewToUrlState(listState, undefined), undefined)
+  cleanup()
+  await renderComponent(<StatefulMenu initial={fromLink} />, responses)
+  expect(describeList()).toEqual(expected)
 })
 
 it('starts at a different offset in each partition, and rejects a partition that is named twice', async () => {

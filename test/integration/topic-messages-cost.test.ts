@@ -30,3 +30,27 @@ it('opens the messages of a topic without the metadata of any other', async () =
   expect(rows).toHaveLength(10)
   expect([...requested]).toEqual(['orders'])
 })
+
+it('fetches little more than a page on each side of a record, however long the log is', async () => {
+  let requestedBytes = 0
+  const cluster = await startLargeCluster(steadyEnv(), {
+    brokers: 1,
+    topics: [{ name: 'orders', partitions: 1, initialEnd: 1_000_000 }],
+    onRequest({ api, body }) {
+      if (api !== 'Fetch') return
+      const { topics } = body as { topics: { partitions: { fetchOffset: number; partitionMaxBytes: number }[] }[] }
+      // The sample of the topic's formats is at the end of the log.
+      for (const it of topics.flatMap(topic => topic.partitions))
+        if (it.fetchOffset < 600_000) requestedBytes += it.partitionMaxBytes
+    },
+  })
+  const { call, connection, close } = openWorkbenchOn(cluster.bootstrap)
+  onTestFinished(() => close().then(() => cluster.close()))
+  const start = { kind: 'offset', offset: 500_000 } as const
+  for (const side of ['from-start', 'before-start'] as const) {
+    const request = { connection, topic: 'orders', partitions: null, start, isolation: 'read-committed', side } as const
+    const { firstPage } = await call('records.open', { ...request, firstRows: 50 })
+    expect(firstPage?.rows).toHaveLength(50)
+  }
+  expect(requestedBytes).toBeLessThan(200_000)
+})

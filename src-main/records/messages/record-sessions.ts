@@ -91,6 +91,7 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
         decoding,
         columns,
         anchor: isOrderedByTime ? undefined : start.anchor,
+        endsMidLog: request.side === 'before-start',
       }
       sessions.set(id, { caller: caller.id, pager: new SessionPager(view, nowMs), usedAtMs: nowMs() })
       closeSessionsWithCaller(caller)

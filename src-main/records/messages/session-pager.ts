@@ -44,6 +44,8 @@ export interface PagedView {
   readonly columns: RowColumns
   /** The offsets at which the session started. Undefined if its rows are ordered by timestamp alone. */
   readonly anchor: PageBoundary | undefined
+  /** Whether the logs go on past `bounds`, as they do for the records before a seek. */
+  readonly endsMidLog: boolean
 }
 
 export class SessionPager {
@@ -109,7 +111,8 @@ export class SessionPager {
   #openCursor(partition: number, index: number, { direction, from, count }: PageRequest): PartitionCursor {
     const { source } = this.#view
     const include = (record: LogRecord) => this.#view.include(record, partition)
-    const options: CursorOptions = { partition, source, include, bounds: this.#bounds[index] as PartitionBounds }
+    const firstBytesMax = this.#view.endsMidLog ? cursorBytesMin : undefined
+    const options: CursorOptions = { partition, source, include, bounds: this.#bounds[index] as PartitionBounds, firstBytesMax }
     const offset = from[index] as number
     // The cursor needs its share of the page, a margin of 25%, and the records that it looks ahead at for sorting.
     const expectedRecords = Math.ceil((count / this.partitionCount) * 1.25) + lookAhead + 1

@@ -35,14 +35,15 @@ export async function readOffsetWindow(
   source: PartitionSource,
   partition: number,
   { low, high }: { readonly low: number; readonly high: number },
-  limits: ReadLimits,
+  { firstBytesMax = Number.POSITIVE_INFINITY, ...limits }: ReadLimits & { readonly firstBytesMax?: number | undefined },
 ): Promise<CompleteWindow | TooWideWindow> {
   const width = high - low
   const records: LogRecord[] = []
   let fetchOffset = low
   let bytes = 0
   for (;;) {
-    const result = await source.read(partition, fetchOffset, { ...limits, recordsMax: high - fetchOffset })
+    const bytesMax = bytes === 0 ? Math.min(firstBytesMax, limits.bytesMax) : limits.bytesMax
+    const result = await source.read(partition, fetchOffset, { ...limits, bytesMax, recordsMax: high - fetchOffset })
     for (const record of result.records) if (record.offset < high) records.push(clampDamage(record, high))
     bytes += result.bytes
     const hasAdvanced = result.nextOffset > fetchOffset

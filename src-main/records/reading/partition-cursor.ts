@@ -40,6 +40,8 @@ export interface CursorOptions {
   readonly bounds: PartitionBounds
   /** Selects the records to show; control records, for example, may be hidden. */
   readonly include: (record: LogRecord) => boolean
+  /** Limits the first fetch of each backward window. In the middle of a log, a fetch returns as much as it may, far past the window. */
+  readonly firstBytesMax?: number | undefined
 }
 
 /** Most pages need little data, so the first fetch is small. Each further fetch of a cursor may be four times as large. */
@@ -105,7 +107,7 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
  * cursor returns its records in reverse. The first window has `firstWidth` offsets, and later ones adapt to the size of the records.
  */
 export function backwardCursor(options: CursorOptions, before: number, firstWidth: number): PartitionCursor {
-  const { partition, source, include } = options
+  const { partition, source, include, firstBytesMax } = options
   let bounds = options.bounds
   let buffered: LogRecord[] = []
   let high = Math.min(before, bounds.endOffset)
@@ -128,7 +130,7 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
     async fill(limits) {
       if (isAtStart()) return
       const low = Math.max(bounds.startOffset, high - width)
-      const window = await readOffsetWindow(source, partition, { low, high }, limits)
+      const window = await readOffsetWindow(source, partition, { low, high }, { ...limits, firstBytesMax })
       bounds = window.bounds
       if (window.kind === 'too-wide') {
         width = window.narrowerWidth

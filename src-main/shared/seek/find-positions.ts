@@ -54,9 +54,13 @@ export function findPositions(pasted: string, partitionCounts: PartitionCounts):
   return topic === undefined ? { positions: [] } : { positions: [], topic }
 }
 
-/** Removes a terminal's colours, the escapes of URLs and JSON strings, and the alignment of columns. Labels a bare range. */
+/**
+ * Removes the source code that a traceback quotes, a terminal's colours, the escapes of URLs and JSON strings, and the alignment of
+ * columns. Labels a bare range.
+ */
 const normalize = (text: string): string =>
   text
+    .replaceAll(/(?<=", line \d{1,7}, in \S{1,200})\r?\n {4}.*/g, '')
     .replaceAll(/\p{Cc}\[[\d;]*m/gu, '')
     .replaceAll(/%([2-7][\dA-F])/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
     .replaceAll(/\\{1,8}"/g, '"')
@@ -103,8 +107,11 @@ function findLabelledPairs(tokens: Tokens): NamedPosition[] {
   if (partitions.length === 0 || offsets.length === 0) return []
   if (partitions.length > offsets.length) return offsets.map(it => toPosition(findNearest(partitions, it), it.offsets, tokens))
   return partitions.map((token, index) => {
-    const paired = partitions.length === offsets.length ? (offsets[index] as OffsetToken) : findNearest(offsets, token)
-    return toPosition(token, paired.offsets, tokens)
+    if (partitions.length === offsets.length) return toPosition(token, (offsets[index] as OffsetToken).offsets, tokens)
+    // A parser's `at offset 14` can be nearer to `partition=3` than `offset=412` is, but it is written differently.
+    const isField = ({ from, to }: Span) => /[=:：]/.test(tokens.text.slice(from, to))
+    const alike = offsets.filter(it => isField(it) === isField(token))
+    return toPosition(token, findNearest(alike.length > 0 ? alike : offsets, token).offsets, tokens)
   })
 }
 

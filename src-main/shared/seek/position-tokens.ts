@@ -125,13 +125,20 @@ export const findLabelledPartitions = (text: string): PartitionToken[] =>
     isLabelled: true,
   }))
 
+/** `record 412 from orders-3`. */
+const recordNumber = new RegExp(String.raw`\b(record|message) ${offsetPattern}(?= from )`, 'gi')
+
 export function findLabelledOffsets(text: string): OffsetToken[] {
   const isPaging = /\blimit\W{1,3}\d|\bselect\s/i.test(text)
-  return Array.from(text.matchAll(offsetLabel), ({ 0: match, 1: label = '', 2: digits, index }) => ({
-    offsets: parseOffsets(digits),
-    from: index,
-    to: index + match.length,
-    needsPartition: isPaging || /^(?:off|o)$/i.test(label) || /[?&]/.test(text.charAt(index - 1)),
-    isQualified: qualifier.test(text.slice(Math.max(0, index - lookaroundChars), index)),
-  }))
+  const labelled = [...text.matchAll(offsetLabel)]
+  return Array.from(
+    labelled.length > 0 ? labelled : text.matchAll(recordNumber),
+    ({ 0: match, 1: label = '', 2: digits, index }) => ({
+      offsets: parseOffsets(digits),
+      from: index,
+      to: index + match.length,
+      needsPartition: isPaging || /^(?:off|o|record|message)$/i.test(label) || /[?&]/.test(text.charAt(index - 1)),
+      isQualified: qualifier.test(text.slice(Math.max(0, index - lookaroundChars), index)),
+    }),
+  )
 }

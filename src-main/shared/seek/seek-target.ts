@@ -68,10 +68,9 @@ export function parseSeekTarget(text: string, context: SeekContext): SeekTarget 
   if (mayBeUnixRange && time !== undefined) return { ...noTarget, time }
   const results = named.positions.map(position => resolvePosition(position, context))
   const guesses = named.positions.flatMap(({ possibleTopic, unclearWord, ...position }) => {
+    if (unclearWord === undefined && (possibleTopic ?? context.defaultTopic) === context.defaultTopic) return []
     const guessedTopics = [possibleTopic, context.defaultTopic].filter(topic => topic !== undefined)
-    return guessedTopics
-      .filter(topic => unclearWord !== undefined || topic !== context.defaultTopic)
-      .map(topic => resolvePosition({ ...position, topic }, context))
+    return guessedTopics.map(topic => resolvePosition({ ...position, topic }, context))
   })
   const problems = isClock && time !== undefined ? [] : [...results, problem].filter(result => typeof result === 'string')
   const positions = listDistinct(results)
@@ -107,6 +106,7 @@ function resolvePosition(named: NamedPosition, context: SeekContext): SeekPositi
   const offsets = { offset, ...(untilOffset !== undefined && { untilOffset }) }
   const topic = named.topic ?? context.defaultTopic
   if (topic === undefined) return `the text names offset ${offset}, but no topic`
+  if ((named.possibleTopic ?? topic) !== topic) return `the text may mean ${named.possibleTopic} instead of ${topic}`
   const partitionCount = context.topics.get(topic)
   if (partitionCount === undefined) return `${noSuchTopic} ${topic}`
   if (partition === null) return { topic, partition: partitionCount === 1 ? 0 : null, ...offsets }

@@ -39,9 +39,9 @@ export function addRecordSearch(
 ): readonly PaletteSection[] {
   if (connection === null || text.trim() === '') return [...matches, manual]
   const records: PaletteSection = ['Records', listRecordActions(connection, text.trim(), seek)]
+  if (seek.namesPosition) return [records, manual, ...matches]
   // A page's buttons can quote its records, as the top values of a field do.
-  const isData = looksLikeId(text) || seek.records.length + seek.alternatives.length > 0
-  const candidates = isData ? matches.filter(([heading]) => heading !== texts.palette.onThisPage) : matches
+  const candidates = looksLikeId(text) ? matches.filter(([heading]) => heading !== texts.palette.onThisPage) : matches
   const isName = candidates.some(([, actions]) => actions.some(action => action.isSearch !== true && isNamedBy(action, text)))
   return isName ? [...matches, records, manual] : [records, manual, ...matches]
 }

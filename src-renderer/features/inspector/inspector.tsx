@@ -116,6 +116,7 @@ export function Inspector(props: InspectorProps) {
               {detail?.deadLetter !== undefined && (
                 <DeadLetterBanner record={record} deadLetter={detail.deadLetter} isLoading={isLoading} />
               )}
+              {detail !== undefined && <TransactionBanner detail={detail} />}
               {detail === undefined && detailCall.failure === undefined && <Skeleton lines={6} />}
               {detail !== undefined && (
                 <Content
@@ -138,7 +139,7 @@ export function Inspector(props: InspectorProps) {
               record={record}
               detail={detailCall.data}
               choices={decoders}
-              offersResend={detail?.deadLetter === undefined}
+              offersResend={detail?.deadLetter === undefined && (detail?.control ?? null) === null}
             />
           </>
         )}
@@ -275,6 +276,12 @@ const Content = memo(function Content({ connection, detail, tab, decoders, optio
     />
   )
 })
+
+/** A link can open an offset that the list hides, as applications never see it. */
+function TransactionBanner({ detail: { control, transaction } }: { readonly detail: RecordDetail }) {
+  if (control !== null) return <Banner tone="info">{texts.part.marker(control)}</Banner>
+  return transaction === 'aborted' && <Banner tone="info">{texts.part.aborted}</Banner>
+}
 
 /**
  * Warns of a poison pill: a key or a value that does not match its topic's format. The key tab and the value tab show the same banners,

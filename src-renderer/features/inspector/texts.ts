@@ -74,6 +74,9 @@ export const texts = {
     damaged: (offsets: string, reason: string, position: string | undefined) =>
       `${offsets} cannot be read: ${reason}. The bytes found there${position === undefined ? '' : ` (${position})`} are shown below.`,
     /** A poison record does not fit the format that the topic's records usually have, so consumers may fail on it. */
+    marker: (kind: string) =>
+      `This offset holds ${kind === 'other' ? 'a control record' : `a transaction’s ${kind} marker`}. Consumers never receive it.`,
+    aborted: 'This record’s transaction was aborted, so read_committed consumers skip it.',
     poison: 'Poison record.',
     /** Used in the next two texts if the schema's subject is unknown. */
     itsSchema: 'its schema',

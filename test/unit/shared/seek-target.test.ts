@@ -24,6 +24,10 @@ it.each([
   ['\u001B[32mtopic\u001B[0m=carts \u001B[32mpartition\u001B[0m=3 \u001B[32moffset\u001B[0m=9', 'carts-3 @ 9'],
   ['enviado a carts [partição 4] offset 9', 'carts-4 @ 9'],
   ['kcat -C -t carts -p 1 -o 9', 'carts-1 @ 9'],
+  ['err="bad character at offset 14" partition=1 kafka_offset=9 topic=carts', 'carts-1 @ 9'],
+  ['topic=carts partition=1 msg="bad character at offset 14" offset=9', 'carts-1 @ 9'],
+  ["The record 9 from topic-partition 'carts-3' has waited for 60 seconds", 'carts-3 @ 9'],
+  ['Dispatched message 9 from carts/1 to the DLQ', 'carts-1 @ 9'],
   ['https://ui.example/topics/carts?offset=9&partition=1', 'carts-1 @ 9'],
   ['partition carts-3, logStartOffset=2, offset=9', 'carts-3 @ 9'],
   ['partition carts-3 at offset 9\nCaused by: unexpected token at offset 17', 'carts-3 @ 9'],
@@ -86,7 +90,7 @@ it('names an unknown topic, and a partition that does not exist', () => {
     positions: [{ offset: 2 }],
     problems: [expect.stringContaining('invoices')],
   })
-  expect(parse('stock-7@4').problems).toEqual(['stock has only 3 partitions, so there is no partition 7'])
+  expect(parse('stock-3@4').problems).toEqual(['stock has only 3 partitions, so there is no partition 3'])
 })
 
 it.each([
@@ -104,13 +108,15 @@ it.each([
   'GET /carts/3/412 HTTP/1.1',
   'paused carts/3 at 5 pm',
   '(carts,3,410,500)',
+  'Received message 9 from the gateway',
+  `Traceback:\n  File "app.py", line 7, in <module>\n    seek(TopicPartition('carts', 1, 0))\nKeyError: 'id'`,
 ])('finds no record in %j', text => expect(listPositions(text, 'carts')).toBe(''))
 
 it('only suggests a topic whose name is an ordinary word of the text', () => {
   const text = 'out of stock: cannot process the record at partition=2 offset=9'
   const guesses = [{ topic: 'stock', partition: 2, offset: 9 }]
   expect(parse(text)).toMatchObject({ positions: [], guesses })
-  expect(parse(text, 'carts')).toMatchObject({ positions: [{ topic: 'carts' }], guesses })
+  expect(parse(text, 'carts')).toMatchObject({ positions: [], guesses: [...guesses, { topic: 'carts' }] })
 })
 
 it.each([

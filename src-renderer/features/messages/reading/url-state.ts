@@ -5,7 +5,7 @@ import { omitUndefined } from '../../../navigation/timeline-route.ts'
 import { fieldFiltersFromUrl, fieldFiltersToUrl } from '../scan/field-filters.ts'
 import { searchToUrlState, searchFromUrlState } from '../scan/search.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
-import { initialChoice, isRange, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
+import { initialChoice, isChoiceFromNewest, isRange, isStartKind, resolveRange } from '../toolbar/start-choice.ts'
 import type { ListState } from './list-state.ts'
 import { isSameData } from '../../../tab-state/same-data.ts'
 import { parseRowKey, rowKey } from './row-window.ts'
@@ -23,6 +23,7 @@ type UrlBackedState = Pick<
   | 'openView'
   | 'isLive'
   | 'muted'
+  | 'sorting'
 >
 
 /** Returns only what differs from a newly opened tab. `openedAt` is the record or time at which the tab was opened, if any. */
@@ -32,12 +33,14 @@ export function viewToUrlState(view: UrlBackedState, openedAt: TopicStart | unde
   const hasTime = kind === 'time' || kind === 'between'
   // The record at which the tab was opened is already in the URL. Otherwise, `newest` is the default unless `openedAt` is set.
   const isStartImplied = kind === 'record' || (kind === 'newest' && openedAt === undefined && !view.searchesNewestFirst)
+  const opensAtBottom = view.sorting?.column === 'time' && view.sorting.descending !== isChoiceFromNewest(view.choice)
   const urlState = omitUndefined({
     start: isStartImplied ? undefined : kind,
     offset: kind === 'offset' ? offsetText(offset) : undefined,
     timestampMs: hasTime ? (timestampMs ?? undefined) : undefined,
     untilMs: kind === 'between' ? (untilMs ?? undefined) : undefined,
     first: isRange(view.choice) && view.choice.fromNewest === true ? 'newest' : undefined,
+    top: opensAtBottom ? (view.sorting.descending ? 'newest' : 'oldest') : undefined,
     partitions: view.partitions ?? undefined,
     isolation: view.isolation === 'read-uncommitted' ? view.isolation : undefined,
     markers: view.showControl ? 'shown' : undefined,
@@ -77,6 +80,7 @@ export function viewFromUrlState(urlState: MessagesShown | undefined, openedAt: 
       ? { ...choice, offset: offsetChoice, ...(urlState?.first === 'newest' && { fromNewest: true }) }
       : defaultChoice,
     ...(start === 'newest' && openedAt === undefined && { searchesNewestFirst: true }),
+    ...(urlState?.top !== undefined && { sorting: { column: 'time', descending: urlState.top === 'newest' } }),
     partitions: partitions ?? defaultPartitions,
     isolation: isolation === 'read-uncommitted' ? isolation : 'read-committed',
     showControl: markers === 'shown',
