@@ -55,8 +55,8 @@ export function findPositions(pasted: string, partitionCounts: PartitionCounts):
 }
 
 /**
- * Removes the source code that a traceback quotes, a terminal's colours, the escapes of URLs and JSON strings, and the alignment of
- * columns. Labels a bare range.
+ * Removes the source code that a traceback quotes, a terminal's colours, the escapes of URLs and JSON strings, the field of a wrapper such
+ * as `Topic(name=…)`, and the alignment of columns. Labels a bare range.
  */
 const normalize = (text: string): string =>
   text
@@ -64,6 +64,7 @@ const normalize = (text: string): string =>
     .replaceAll(/\p{Cc}\[[\d;]*m/gu, '')
     .replaceAll(/%([2-7][\dA-F])/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
     .replaceAll(/\\{1,8}"/g, '"')
+    .replaceAll(/(?<=[({] ?)"?(?:value|name)"?[:=] ?/gi, '')
     .replaceAll(/(?:\s|\\[nrt])+/g, space => (space.includes('\n') ? '\n' : ' '))
     .trim()
     .replace(/(?<=^|^\S+ )(?<!\b(?:offsets? |@ ))(?:offsets )?(?=[\d,]+\.\.[\d,]+$)/, 'offset ')

@@ -48,11 +48,11 @@ export function parseOffsets(digits = ''): Offsets {
 
 const labelEnd = '[\\s"\'`=:：>#([\\]{]{1,6}'
 /** Also in other languages, and with a missing letter. */
-const partitionWord = String.raw`(?:parti(?:[tz]|[cç]i?[oóã])\p{L}{0,4}(?:[._]?id)?|分区|(?<![\p{L}\d])(?:part|p))`
+const partitionWord = String.raw`(?:parti(?:[tz]|[cç]i?[oóã])\p{L}{0,4}(?:[._]?id)?|分区|\bindex(?<=partition.{0,60}topic.{1,260})|(?<![\p{L}\d])(?:part|p))`
 const partitionLabel = new RegExp(String.raw`${partitionWord}${labelEnd}(\d{1,7})(?!\w|[.,]\d)`, 'giu')
 const endsWithPartitionLabel = new RegExp(`${partitionWord}${labelEnd}$`, 'iu')
 /** These offsets are not those of the record that the text is about. */
-const otherOffset = String.raw`(?<!(?:\b|_)(?:log[ ._-]?start|(?:log)?end|stop(?:ping)?|last|until|next|max|byte|char|utc|zone)[ ._-]?)`
+const otherOffset = String.raw`(?<!(?:\b|_)(?:log[ ._-]?start|(?:log)?end|stop(?:ping)?|last|latest|earliest|until|next|max|byte|char|utc|zone)[ ._-]?)`
 const offsetLabel = new RegExp(
   String.raw`${otherOffset}(offset|偏移量?|(?<![\p{L}\d])(?:off|o))${labelEnd}${offsetPattern}`,
   'giu',

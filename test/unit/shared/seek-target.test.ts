@@ -27,6 +27,8 @@ it.each([
   ['err="bad character at offset 14" partition=1 kafka_offset=9 topic=carts', 'carts-1 @ 9'],
   ['topic=carts partition=1 msg="bad character at offset 14" offset=9', 'carts-1 @ 9'],
   ["The record 9 from topic-partition 'carts-3' has waited for 60 seconds", 'carts-3 @ 9'],
+  ['Invalid { partition: Partition { topic: Topic("carts"), index: 3 }, offset: 9 }', 'carts-3 @ 9'],
+  ['{"Topic":"carts","Partition":{"Value":3,"IsSpecial":false},"Offset":{"Value":9}}', 'carts-3 @ 9'],
   ['Dispatched message 9 from carts/1 to the DLQ', 'carts-1 @ 9'],
   ['https://ui.example/topics/carts?offset=9&partition=1', 'carts-1 @ 9'],
   ['partition carts-3, logStartOffset=2, offset=9', 'carts-3 @ 9'],
@@ -108,6 +110,7 @@ it.each([
   'GET /carts/3/412 HTTP/1.1',
   'paused carts/3 at 5 pm',
   '(carts,3,410,500)',
+  'the job is ahead of the latest offset: 2 partition id: 3',
   'Received message 9 from the gateway',
   `Traceback:\n  File "app.py", line 7, in <module>\n    seek(TopicPartition('carts', 1, 0))\nKeyError: 'id'`,
 ])('finds no record in %j', text => expect(listPositions(text, 'carts')).toBe(''))
