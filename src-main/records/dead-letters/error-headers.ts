@@ -77,19 +77,21 @@ function createSpringFormat(prefix: string): HeaderFormat {
 
 const springRetryTopics = createSpringFormat('kafka_')
 
-const smallRyeException = 'dead-letter-exception-class-name'
-
-const smallRye: HeaderFormat = {
+/** `prefix` is `dead-letter-` for the failure strategy `dead-letter-queue`, and `delayed-retry-` for `delayed-retry-topic`. */
+const createSmallRyeFormat = (prefix: string): HeaderFormat => ({
   writer: 'SmallRye',
-  originPrefix: 'dead-letter-',
+  originPrefix: prefix,
   isBinary: false,
   groupOrConnector: [],
-  exception: ['dead-letter-cause-class-name', smallRyeException],
-  message: ['dead-letter-cause', 'dead-letter-reason'],
+  exception: [`${prefix}cause-class-name`, `${prefix}exception-class-name`],
+  message: [`${prefix}cause`, `${prefix}reason`],
   trace: [],
   facts: {},
-  errorHeaders: /^(dead-letter-(topic|partition|offset|reason|cause|(exception|cause)-class-name)$|deserialization-failure-)/,
-}
+  errorHeaders:
+    /^(dead-letter-(topic|partition|offset|reason|cause|(exception|cause)-class-name)$|delayed-retry-|deserialization-failure-)/,
+})
+
+const smallRyeRetryTopics = createSmallRyeFormat('delayed-retry-')
 
 const headerFormats: readonly HeaderFormat[] = [
   createSpringFormat('kafka_dlt-'),
@@ -127,7 +129,8 @@ const headerFormats: readonly HeaderFormat[] = [
     facts: {},
     errorHeaders: /^__streams\.errors\./,
   },
-  smallRye,
+  createSmallRyeFormat('dead-letter-'),
+  smallRyeRetryTopics,
   {
     writer: 'Share group',
     originPrefix: '__dlq.errors.',
@@ -150,11 +153,10 @@ export function parseDeadLetter(headers: readonly LogHeader[], custom?: CustomHe
   if (!headers.some(({ name }) => formatsByTopicHeader.has(name))) return custom && parseCustomHeaders(headers, custom)
   const hops = findHops(headers, formatsByTopicHeader)
   // SmallRye puts its headers before the record's own, so its latest failure comes first.
-  if (hops[0]?.format === smallRye) hops.reverse()
+  if (hops[0]?.format.writer === 'SmallRye') hops.reverse()
   const { format } = hops.at(-1) as Hop<HeaderFormat>
-  const exceptionHeaders = format === smallRye ? omitEarlierSmallRyeFailures(headers) : headers
-  // Only Spring has retry topics. With the other frameworks, the last hop is the origin.
-  const originIndex = format.writer === 'Spring' ? findSpringOriginHop(hops, headers) : hops.length - 1
+  const exceptionHeaders = format.writer === 'SmallRye' ? omitEarlierSmallRyeFailures(headers, format) : headers
+  const originIndex = findOriginHop(format, hops, headers)
   const originHop = hops[originIndex] as Hop<HeaderFormat>
   return {
     writer: format.writer,
@@ -169,8 +171,16 @@ export function parseDeadLetter(headers: readonly LogHeader[], custom?: CustomHe
   }
 }
 
-function omitEarlierSmallRyeFailures(headers: readonly LogHeader[]): readonly LogHeader[] {
-  const [, secondStart] = headers.flatMap(({ name }, index) => (name === smallRyeException ? [index] : []))
+/** Returns the index of the last hop that is not in a retry topic. */
+function findOriginHop(format: HeaderFormat, hops: readonly Hop<HeaderFormat>[], headers: readonly LogHeader[]): number {
+  if (format.writer === 'Spring') return findSpringOriginHop(hops, headers)
+  if (format !== smallRyeRetryTopics) return hops.length - 1
+  // SmallRye reads a retry topic's delay from the end of its name, as in `orders_retry_10000`. The first hop is never a retry.
+  return hops.findLastIndex((hop, index) => index === 0 || !/_\d+$/.test(readHeaderText(hop.topic) ?? ''))
+}
+
+function omitEarlierSmallRyeFailures(headers: readonly LogHeader[], { originPrefix }: HeaderFormat): readonly LogHeader[] {
+  const [, secondStart] = headers.flatMap(({ name }, index) => (name === `${originPrefix}exception-class-name` ? [index] : []))
   return headers.slice(0, secondStart)
 }
 

@@ -174,6 +174,21 @@ describe('SmallRye', () => {
     expect(parseDeadLetter([...fail('orders'), ...earlier])).toMatchObject({ exception: 'Outer', message: 'orders', origin })
   })
 
+  it.each([
+    ['orders', ['orders_retry_20000', 'slow_10000', 'orders']],
+    ['orders_2026', ['orders_retry_10000', 'orders_2026']],
+    ['orders', ['orders_retry_10000', 'orders', 'carts_retry_10000', 'carts']],
+  ])('replays to %s after failures in %j, without the state of its retries', (origin, topics) => {
+    const failures = topics.flatMap((topic, offset) =>
+      toHeaders('delayed-retry-', { 'exception-class-name': 'Outer', reason: topic, topic, partition: '1', offset: `${offset}` }),
+    )
+    const state = toHeaders('delayed-retry-', { count: '2', 'original-timestamp': '1', 'first-processing-timestamp': '2' })
+    const headers = [...failures, ...toHeaders('', { tenant: 'eu' }), ...state]
+    const deadLetter = parseDeadLetter(headers)
+    expect(deadLetter).toMatchObject({ message: topics[0], origin: { topic: origin, offset: topics.indexOf(origin) } })
+    expect(headers.filter(({ name }) => !deadLetter?.isErrorHeader(name))).toMatchObject([{ name: 'tenant' }])
+  })
+
   it('replays the bytes that could not be deserialized, instead of a tombstone', () => {
     const headers = [...fail('orders'), ...toHeaders('deserialization-failure-', { 'value-data': 'bytes' })]
     const deadLetter = parseDeadLetter(headers)

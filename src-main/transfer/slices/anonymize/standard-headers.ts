@@ -12,7 +12,8 @@ const standardHeaders = [
   'kafka_(?:dlt-)?original-(?:topic|partition|offset|timestamp|timestamp-type|consumer-group)',
   'x-(?:original-(?:topic|partition|offset|timestamp|timestamp-type)|exception-(?:fqcn|message|stacktrace))',
   // SmallRye.
-  'dead-letter-(?:topic|partition|offset|reason|cause|(?:exception|cause)-class-name)',
+  '(?:dead-letter|delayed-retry)-(?:topic|partition|offset|reason|cause|(?:exception|cause)-class-name)',
+  'delayed-retry-(?:count|(?:original|first-processing)-timestamp)',
   // Share groups, Kafka Connect and Kafka Streams.
   String.raw`__dlq\.errors\.(?:topic|partition|offset|group|delivery\.count|message)`,
   String.raw`__connect\.errors\.(?:topic|partition|offset|connector\.name|task\.id|stage|class\.name)`,
