@@ -12,7 +12,6 @@ import { formatAsDecimal, parseJson, formatStoredJson, stripComments, writeJson 
 import type { Problem } from '../formats/compatibility/problem.ts'
 import { foldAllMapEntries } from '../formats/decoders/protobuf/map-entries.ts'
 import { parseDocument } from '../formats/decoders/protobuf/parsing/parse-document.ts'
-import type { ProtoDocument } from '../formats/decoders/protobuf/parsing/proto-document.ts'
 import { decompileProto, isCompiledProto } from '../formats/decoders/protobuf/proto-descriptor.ts'
 import {
   checkDocument,
@@ -34,11 +33,8 @@ type TypedSchema =
 /** A parsed schema. `text` is the stored form, which is the same for inputs that differ only in formatting. */
 export type ReadSchema = TypedSchema & {
   readonly text: string
-  /**
-   * Equal for equivalent schemas, even if one references types that the other inlines. `isNormalized` also ignores the differences that
-   * normalization removes.
-   */
-  canonicalForm(isNormalized: boolean): string
+  /** Equal for equivalent schemas, even if one references types that the other inlines. */
+  canonicalForm(): string
   /** The text with all references inlined. Only Avro supports this. */
   resolved(): string
 }
@@ -72,10 +68,9 @@ function readJson(inputText: string, references: readonly ReferencedSchema[], op
   const schema = readJsonSchema(JSON.parse(inputText), referencedSchemas, options.isNew)
   // Normalizing sorts the members of each object, and writes numbers as Java's BigDecimal does.
   const sortsMembers = true
-  const format = (isNormalized: boolean) =>
-    isNormalized ? writeJson(parseJson(inputText, formatAsDecimal), sortsMembers) : formatStoredJson(inputText)
-  const text = format(options.isNormalized === true)
-  return { type: 'JSON', schema, text, canonicalForm: format, resolved: () => text }
+  const text =
+    options.isNormalized === true ? writeJson(parseJson(inputText, formatAsDecimal), sortsMembers) : formatStoredJson(inputText)
+  return { type: 'JSON', schema, text, canonicalForm: () => text, resolved: () => text }
 }
 
 function readAvro(
@@ -118,11 +113,11 @@ function readProtobuf(inputText: string, references: readonly ReferencedSchema[]
   const schema = readProtoSchema(decompileProto(inputText), references)
   const { document } = schema
   if (options.isNew === true) checkDocument(document)
-  const format = (protoDocument: ProtoDocument, isNormalized: boolean) =>
-    formatDocument(isNormalized ? normalizeDocument(protoDocument, createTypeResolver(schema)) : protoDocument)
   const documentToStore = shouldFoldMapEntries(inputText, options) ? foldAllMapEntries(document) : document
-  const text = format(documentToStore, options.isNormalized === true)
-  return { type: 'PROTOBUF', schema, text, canonicalForm: isNormalized => format(document, isNormalized), resolved: () => text }
+  const text = formatDocument(
+    options.isNormalized === true ? normalizeDocument(documentToStore, createTypeResolver(schema)) : documentToStore,
+  )
+  return { type: 'PROTOBUF', schema, text, canonicalForm: () => text, resolved: () => text }
 }
 
 /** Returns a valid descriptor as the .proto file that it was compiled from, with `map<…>` fields. Undefined for any other schema. */

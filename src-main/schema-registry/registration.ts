@@ -49,7 +49,7 @@ export function register(
   const context = contextOfSubject(subject)
   const idInContext = state.idOf(context, newSchema.content)
   if (acceptsExistingVersion(request, idInContext)) {
-    const versionWithDefaults = findSameSchema(state, parsedVersions, subject, newSchema, { isNormalized })
+    const versionWithDefaults = findSameSchema(state, parsedVersions, subject, newSchema)
     if (versionWithDefaults !== undefined) return { changes: [], result: versionWithDefaults }
   }
 
@@ -95,7 +95,7 @@ function findExisting(
   // The same holds for a request without a schema text, which `completeRequest` takes from the previous version.
   if (request.schema.trim() === '' || hasConfiguredAdditions) return undefined
   const requestedSchema = parseSchemaRequest(state, subject, request, { isNormalized })
-  const found = findSameSchema(state, parsedVersions, subject, requestedSchema, { isNormalized })
+  const found = findSameSchema(state, parsedVersions, subject, requestedSchema)
   if (found === undefined) return undefined
   const requestsOtherId = request.id !== undefined && request.id !== found.id
   return requestsOtherId ? undefined : matchRequestedVersion(state, subject, request, found)

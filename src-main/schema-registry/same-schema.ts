@@ -43,7 +43,7 @@ export function lookUpSchema(
 ): StoredVersion | undefined {
   const find = (candidate: SchemaRequest): StoredVersion | undefined => {
     const parsedCandidate = parseSchemaRequest(state, subject, candidate, options)
-    const sameVersion = findSameSchema(state, parsedVersions, subject, parsedCandidate, options)
+    const sameVersion = findSameSchema(state, parsedVersions, subject, parsedCandidate, options.withDeleted)
     if (sameVersion !== undefined) return sameVersion
     // A Protobuf schema may be sent as a compiled descriptor, but be stored as a .proto file. So it is decompiled and tried again.
     const protoSource = restoreProtoSource(candidate.type, candidate.schema)
@@ -56,13 +56,16 @@ export function lookUpSchema(
   return isDeepStrictEqual(requestWithDefaults, request) ? undefined : find(requestWithDefaults)
 }
 
-/** Finds the newest version with the same schema, first by exact content, then by equivalence. */
+/**
+ * Finds the newest version with the same schema, first by exact content, then by equivalence. As in Confluent's registry, only the request
+ * may have been normalized: versions are compared as they are stored.
+ */
 export function findSameSchema(
   state: RegistryView,
   parsedVersions: ParsedVersions,
   subject: string,
   { schema, content }: ParsedSchema,
-  { isNormalized, withDeleted = false }: LookupOptions,
+  withDeleted = false,
 ): StoredVersion | undefined {
   const versions = state.versionsOf(subject).filter(it => withDeleted || !it.isDeleted)
   // The GUID is a hash of a schema's whole content.
@@ -70,11 +73,11 @@ export function findSameSchema(
   const exactMatch = versions.findLast(it => computeGuid(it.content) === guid)
   if (exactMatch !== undefined) return exactMatch
   // Equivalent schemas have the same canonical form, whatever their formatting.
-  const canonicalHash = hashCanonicalForm(schema.canonicalForm(isNormalized))
+  const canonicalHash = hashCanonicalForm(schema.canonicalForm())
   return versions.findLast(
     stored =>
       stored.content.type === content.type &&
-      parsedVersions.findCanonicalHash(state, stored, isNormalized) === canonicalHash &&
+      parsedVersions.findCanonicalHash(state, stored) === canonicalHash &&
       haveSameReferences(content, stored.content) &&
       haveSameMetadataAndRules(content, stored),
   )

@@ -80,8 +80,8 @@ interface CacheEntry {
   readonly schema: ReadSchema
   /** The referenced schemas at the time of parsing. An import can overwrite them, which makes this entry outdated. */
   readonly referenced: readonly ReferencedSchema[]
-  /** The hashes of the canonical form, computed on first use. */
-  readonly hashes: { normalized?: string; unnormalized?: string }
+  /** The hash of the canonical form, computed on first use. */
+  hash?: string
 }
 
 /** A schema's canonical form is a text that is the same for all equivalent schemas. */
@@ -101,12 +101,11 @@ export class ParsedVersions {
    * Returns a hash that equivalent schemas share. Undefined if the version cannot be parsed, for example because a more lenient registry
    * wrote it.
    */
-  findCanonicalHash(state: RegistryView, version: StoredVersion, isNormalized: boolean): string | undefined {
+  findCanonicalHash(state: RegistryView, version: StoredVersion): string | undefined {
     try {
-      const { schema, hashes } = this.#getOrParse(state, version)
-      const variant = isNormalized ? 'normalized' : 'unnormalized'
-      hashes[variant] ??= hashCanonicalForm(schema.canonicalForm(isNormalized))
-      return hashes[variant]
+      const entry = this.#getOrParse(state, version)
+      entry.hash ??= hashCanonicalForm(entry.schema.canonicalForm())
+      return entry.hash
     } catch {
       return undefined
     }
@@ -119,7 +118,7 @@ export class ParsedVersions {
     const hasSameText = (cached: ReferencedSchema, index: number) => cached.schema === referenced[index]?.schema
     const isUpToDate = cachedEntry?.referenced.every(hasSameText) === true
     if (isUpToDate) return cachedEntry
-    const entry = { schema: parseSchemaRequest(state, subject, content).schema, referenced, hashes: {} }
+    const entry = { schema: parseSchemaRequest(state, subject, content).schema, referenced }
     if (this.#characters > cachedCharactersMax) this.#clear()
     if (cachedEntry === undefined) this.#characters += content.schema.length
     this.#cached.set(content, entry)

@@ -345,3 +345,15 @@ describe('with a registered subject', () => {
     expect(stderr).toMatch(/--allow-writes --data .*served/)
   })
 })
+
+it('registers a file with --normalize, so that a normalizing serializer finds it', async () => {
+  const { ask, write, run } = await setUp()
+  const schema = proto('message Order { int32 total = 2; string id = 1; }')
+  write({ 'order.proto': schema })
+  const register = async () => (await run('register orders-value @order.proto --normalize')).stdout
+  expect(await register()).toContain('as version 1')
+  expect(await ask('POST /subjects/orders-value?normalize=true', { schemaType: 'PROTOBUF', schema })).toMatchObject({
+    version: 1,
+  })
+  expect(await register()).toContain('Nothing was registered')
+})

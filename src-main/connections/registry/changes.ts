@@ -8,6 +8,13 @@ import { subjectPath } from './subjects.ts'
 const registerResponse = z.object({ id: z.number().int() })
 const lookupResponse = z.object({ version: z.number().int() })
 
+export interface SchemaToRegister extends SubjectSchema {
+  /** The registry normalizes the schema first, as it does for a serializer with `normalize.schemas=true`. */
+  readonly isNormalized?: boolean
+}
+
+const formatQuery = ({ isNormalized }: SchemaToRegister): string => (isNormalized === true ? '?normalize=true' : '')
+
 /** The request body for a schema. */
 export const schemaBody = ({ type, schema, references }: Omit<SubjectSchema, 'subject'>): object => ({
   schema,
@@ -19,12 +26,12 @@ export const schemaBody = ({ type, schema, references }: Omit<SubjectSchema, 'su
 /** Registers a schema, and returns its id and version. Throws HttpError. */
 export async function registerSchema(
   client: RegistryClient,
-  given: SubjectSchema,
+  given: SchemaToRegister,
   signal: AbortSignal,
 ): Promise<RegisteredVersion> {
   const body = schemaBody(given)
-  const path = subjectPath(given.subject)
-  const { id } = parseResponse(await client.request(`${path}/versions`, { method: 'POST', body, signal }), registerResponse)
+  const path = `${subjectPath(given.subject)}/versions${formatQuery(given)}`
+  const { id } = parseResponse(await client.request(path, { method: 'POST', body, signal }), registerResponse)
   // The response has only the id, so a second request looks up the version. If that fails, the schema is registered anyway.
   return { id, version: await findRegisteredVersion(client, given, signal) }
 }
@@ -32,11 +39,11 @@ export async function registerSchema(
 /** Returns the subject's version that has this schema. Null if there is none, or the registry does not say. */
 export const findRegisteredVersion = (
   client: RegistryClient,
-  given: SubjectSchema,
+  given: SchemaToRegister,
   signal: AbortSignal,
 ): Promise<number | null> =>
   client
-    .request(subjectPath(given.subject), { method: 'POST', body: schemaBody(given), signal })
+    .request(`${subjectPath(given.subject)}${formatQuery(given)}`, { method: 'POST', body: schemaBody(given), signal })
     .then(text => parseResponse(text, lookupResponse).version)
     .catch(() => null)
 

@@ -219,15 +219,24 @@ export interface OwnConfig {
 
 /** Reads the config of a subject, a context or the registry (null), without what it inherits. Throws HttpError. */
 export async function fetchOwnConfig(client: RegistryClient, subject: string | null, signal: AbortSignal): Promise<OwnConfig> {
+  if (subject === null) return await fetchConfig(client, '/config', signal)
+  const path = `/config/${encodeURIComponent(subject)}`
   try {
-    const text = await client.request(subject === null ? '/config' : `/config/${encodeURIComponent(subject)}`, { signal })
-    const { compatibilityLevel, compatibility, ...others } = parseResponse(text, levelResponse)
-    return {
-      level: compatibilityLevel ?? compatibility ?? null,
-      others: Object.fromEntries(Object.entries(others).filter(([, value]) => value !== null)),
-    }
+    const config = await fetchConfig(client, path, signal)
+    if (config.level !== 'NONE') return config
+    // Apicurio also reports NONE for a subject that inherits its level.
+    const applied = await fetchConfig(client, `${path}?defaultToGlobal=true`, signal)
+    return applied.level === 'NONE' ? config : { ...config, level: null }
   } catch (error) {
-    if (subject !== null && error instanceof HttpError && error.kind === 'missing') return { level: null, others: {} }
+    if (error instanceof HttpError && error.kind === 'missing') return { level: null, others: {} }
     throw error
+  }
+}
+
+async function fetchConfig(client: RegistryClient, path: string, signal: AbortSignal): Promise<OwnConfig> {
+  const { compatibilityLevel, compatibility, ...others } = parseResponse(await client.request(path, { signal }), levelResponse)
+  return {
+    level: compatibilityLevel ?? compatibility ?? null,
+    others: Object.fromEntries(Object.entries(others).filter(([, value]) => value !== null)),
   }
 }

@@ -112,7 +112,8 @@ const addField = onConnection.extend({
     type: z.enum(['text', 'integer', 'number', 'boolean']),
   }),
 })
-const judgeSchema = draftForSubject.extend({
+const registerSchema = draftForSubject.extend({ isNormalized: z.boolean().default(false) })
+const judgeSchema = registerSchema.extend({
   /** The referenced schemas that the registry lacks, in dependency order. With any, our own rules decide instead of the registry. */
   unregistered: z
     .array(z.object({ name: z.string().max(10_000), schema: schemaText }))
@@ -121,7 +122,6 @@ const judgeSchema = draftForSubject.extend({
   /** Where our own parser decides, it applies the rules for new schemas. */
   isStrict: z.boolean().default(false),
 })
-const registerSchema = draftForSubject
 const fitRecords = draftForSubject.extend({
   topic: topicName,
   /** Null checks the keys and values that were written with a schema of the subject. */

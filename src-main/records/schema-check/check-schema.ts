@@ -9,7 +9,7 @@ import { type ReadSchema, readSchema } from '../../schema-registry/read-schema.t
 import { compatibilityLevelOf } from '../../schema-registry/settings.ts'
 import type { ReferencedSchema } from '../../formats/decoders/schemas/schema-references.ts'
 import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
-import { schemaBody } from '../../connections/registry/changes.ts'
+import { type SchemaToRegister, schemaBody } from '../../connections/registry/changes.ts'
 import type { RegistryClient } from '../../connections/registry/client.ts'
 import { HttpError } from '../../connections/http/http-error.ts'
 import {
@@ -26,7 +26,7 @@ const compatibilityResponse = z.object({ is_compatible: z.boolean(), messages: z
 /** The maximum number of versions to compare if the registry does not say which one is incompatible. */
 const comparedVersionsMax = 20
 
-export interface DraftSchema extends SubjectSchema {
+export interface DraftSchema extends SchemaToRegister {
   /** The referenced schemas that the registry lacks, in dependency order. What they refer to in the registry is part of `references`. */
   readonly unregistered?: readonly ReferencedSchema[]
   /** Where our own parser decides, it applies the rules for new schemas, which older registries lack. */
@@ -69,6 +69,9 @@ export async function checkSchema(client: RegistryClient, candidate: DraftSchema
   } catch (error) {
     // The status 422 means that the registry cannot parse the schema.
     if (!(error instanceof HttpError) || error.response?.status !== 422) throw error
+    // Apicurio's check ignores references, although its registration resolves them.
+    if (ownParseErrors === undefined && candidate.references.length > 0)
+      return await checkWithOwnRules(client, candidate, { level, versions, signal })
     return createInvalidVerdict(ownParseErrors ?? [error.response.message ?? error.message])
   }
   if (response.is_compatible) return createVerdict('compatible', level)
@@ -76,7 +79,7 @@ export async function checkSchema(client: RegistryClient, candidate: DraftSchema
   const registryMessages = response.messages ?? []
   // Newer registries report an invalid schema as incompatible, and not with 422. Our own parser tells the two cases apart.
   if (ownParseErrors !== undefined) return createInvalidVerdict(registryMessages.length > 0 ? registryMessages : ownParseErrors)
-  // NONE rejects nothing. Apicurio reports it for a subject that inherits the registry's level.
+  // NONE rejects nothing. Apicurio 2 reports it for a subject that inherits the registry's level.
   const appliedLevel = level === 'NONE' ? (detail?.registryLevel ?? null) : level
   const versionsToCompare = listVersionsToCompare(registryMessages, versions, appliedLevel)
   const findIncompatibility = createLocalCheck(client, candidate, { level: appliedLevel, versions: versionsToCompare, signal })
@@ -149,13 +152,14 @@ function ignoreNotFound(error: unknown): undefined {
 /** Compares with every version that the level covers. */
 async function requestCompatibility(
   client: RegistryClient,
-  candidate: SubjectSchema,
+  candidate: SchemaToRegister,
   { level, versions, signal }: CheckOptions,
 ): Promise<z.output<typeof compatibilityResponse>> {
   const path = `/compatibility/subjects/${encodeURIComponent(candidate.subject)}/versions`
+  const query = candidate.isNormalized === true ? 'verbose=true&normalize=true' : 'verbose=true'
   const post = async (url: string) =>
     parseResponse(
-      await client.request(`${url}?verbose=true`, { method: 'POST', body: schemaBody(candidate), signal }),
+      await client.request(`${url}?${query}`, { method: 'POST', body: schemaBody(candidate), signal }),
       compatibilityResponse,
     )
   if (level !== null && !isTransitive(level)) return await post(`${path}/latest`)

@@ -66,15 +66,17 @@ describe('registering', () => {
     expect(await ask('DELETE /subjects/item')).toBe(42206)
   })
 
-  it('normalizes when asked to', async () => {
+  it.each([
+    ['JSON', '{"type":"string","maxLength":3}'],
+    ['PROTOBUF', 'syntax = "proto3"; message Order { int32 total = 2; string id = 1; }'],
+  ])('normalizes a %s request, but not the versions that it is compared with', async (schemaType, schema) => {
     const { ask } = createInMemoryRegistry()
-    const [first, second] = ['{"type":"string","maxLength":3}', '{"maxLength":3,"type":"string"}']
-    await ask(`POST ${versions}`, { schema: first, schemaType: 'JSON' })
-    expect(await ask('POST /subjects/orders-value', { schema: second, schemaType: 'JSON' })).toBe(40403)
-    expect(await ask('POST /subjects/orders-value?normalize=true', { schema: second, schemaType: 'JSON' })).toMatchObject({
-      id: 1,
-    })
-    expect(await ask(`POST ${versions}?normalize=true`, { schema: second, schemaType: 'JSON' })).toMatchObject({ id: 1 })
+    const body = { schema, schemaType }
+    await ask(`POST ${versions}`, body)
+    expect(await ask('POST /subjects/orders-value?normalize=true', body)).toBe(40403)
+    expect(await ask(`POST ${versions}?normalize=true`, body)).toMatchObject({ id: 2 })
+    expect(await ask('POST /subjects/orders-value?normalize=true', body)).toMatchObject({ id: 2 })
+    expect(await ask('POST /subjects/orders-value', body)).toMatchObject({ id: 1 })
   })
 })
 

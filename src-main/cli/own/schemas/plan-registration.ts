@@ -44,10 +44,11 @@ interface PlanRequest {
   readonly source: SchemaSource
   /** The subjects that `--reference` has chosen, by import. */
   readonly chosenSubjects: ReadonlyMap<string, string>
+  readonly isNormalized: boolean
 }
 
 export async function planRegistration(registry: RegistryApi, request: PlanRequest, io: CommandIo): Promise<Plan> {
-  const planner = new Planner(registry, request.chosenSubjects, io)
+  const planner = new Planner(registry, request, io)
   const main = await planner.planMain(request.subject, request.source).catch((error: unknown) => {
     throw error instanceof DecodeError ? new CommandFailure(error.message) : error
   })
@@ -97,14 +98,16 @@ class Planner {
   readonly drafts: Draft[] = []
   readonly #registry: RegistryApi
   readonly #chosenSubjects: ReadonlyMap<string, string>
+  readonly #isNormalized: boolean
   readonly #io: CommandIo
   readonly #versions = new Map<string, SchemaVersion>()
   /** The files whose imports are being resolved, outermost first. */
   readonly #importers: SchemaSource[] = []
 
-  constructor(registry: RegistryApi, chosenSubjects: ReadonlyMap<string, string>, io: CommandIo) {
+  constructor(registry: RegistryApi, { chosenSubjects, isNormalized }: PlanRequest, io: CommandIo) {
     this.#registry = registry
     this.#chosenSubjects = chosenSubjects
+    this.#isNormalized = isNormalized
     this.#io = io
   }
 
@@ -264,6 +267,7 @@ class Planner {
       ...schema,
       unregistered: [...unregistered.values()],
       isStrict: true,
+      isNormalized: this.#isNormalized,
     })
     const draft = { subject, source, links, latest, verdict }
     this.drafts.push(draft)

@@ -9,7 +9,7 @@ import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { openRegistryApi, type RegistryApi } from '../../connection/command-api.ts'
 import { type CommandContext, defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { repeatableOption, text, typedInteger } from '../../shell/options.ts'
+import { flag, repeatableOption, text, typedInteger } from '../../shell/options.ts'
 import { type Draft, findLatestVersion, isPending, type Plan, planRegistration, toStoredReference } from './plan-registration.ts'
 import {
   createReport,
@@ -24,6 +24,7 @@ import { readSchemaFile } from './schema-file.ts'
 const options = {
   version: typedInteger('N', 'with get: the version to print (default: the latest)'),
   reference: repeatableOption('NAME=SUBJECT', 'the subject of an import, named type or $ref of the file; can be repeated'),
+  normalize: flag('with check and register: normalize the schemas, for serializers with normalize.schemas=true'),
   registry: text('URL', "address of a schema registry (default: the cluster's)"),
 }
 
@@ -67,6 +68,7 @@ export const schemas = defineCommand({
     if (given.version !== undefined && name !== 'get') throw new UsageFailure('--version is only valid with get')
     if (given.reference.length > 0 && words.length < 2)
       throw new UsageFailure('--reference is only valid with check and register')
+    if (given.normalize && words.length < 2) throw new UsageFailure('--normalize is only valid with check and register')
     const [subject = '', file = ''] = words
     return await action.run(context, subject, file)
   },
@@ -129,7 +131,8 @@ async function get(context: Context, subject: string): Promise<void> {
 
 async function plan(context: Context, registry: RegistryApi, subject: string, file: string): Promise<Plan> {
   const chosenSubjects = new Map(context.given.reference.map(parseReference))
-  return await planRegistration(registry, { subject, source: readSchemaFile(file, context.io), chosenSubjects }, context.io)
+  const request = { subject, source: readSchemaFile(file, context.io), chosenSubjects, isNormalized: context.given.normalize }
+  return await planRegistration(registry, request, context.io)
 }
 
 function parseReference(argument: string): [name: string, subject: string] {
@@ -172,7 +175,7 @@ async function register(context: Context, subject: string, file: string): Promis
     await print(context, { ...createReport(planned, failures), registered: [] }, lines).catch(ignoreClosedOutput)
     return rejectedStatus
   }
-  const registered = await registerDrafts(registry, planned.drafts.filter(isPending))
+  const registered = await registerDrafts(registry, planned.drafts.filter(isPending), context.given.normalize)
   const report = createReport(planned, [], new Map(registered.map(it => [it.draft, it.version])))
   const isUnchanged = (reference: { subject: string }) => !registered.some(it => it.draft.subject === reference.subject)
   await print(
@@ -190,7 +193,7 @@ async function register(context: Context, subject: string, file: string): Promis
 type Registration = RegisteredVersion & { readonly draft: Draft }
 
 /** A registry has no transactions, and deleting would break whoever has used a new version meanwhile. So a failure names what remains. */
-async function registerDrafts(registry: RegistryApi, drafts: readonly Draft[]): Promise<Registration[]> {
+async function registerDrafts(registry: RegistryApi, drafts: readonly Draft[], isNormalized: boolean): Promise<Registration[]> {
   const registered: Registration[] = []
   for (const draft of drafts) {
     const { subject, source, links } = draft
@@ -200,7 +203,7 @@ async function registerDrafts(registry: RegistryApi, drafts: readonly Draft[]): 
         if (!version) throw refused(`the registry does not report the new version of ${link.subject}`)
         return toStoredReference(subject, { ...link, version })
       })
-      const request = { subject, type: source.type, schema: source.text, references }
+      const request = { subject, type: source.type, schema: source.text, references, isNormalized }
       registered.push({ ...(await registry.call('registry.register', request)), draft })
     } catch (error) {
       if (registered.length === 0) throw error

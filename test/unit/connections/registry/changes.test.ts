@@ -14,6 +14,13 @@ it('registers a schema and returns its version', async () => {
   expect(await registerSchema(client, string, signal)).toEqual({ id: 1, version: 1 })
 })
 
+it('registers and finds a schema in its normalized form', async () => {
+  const { client, ask } = createInMemoryRegistryClient()
+  const json = { ...string, type: 'JSON', schema: '{"type":"string","maxLength":3}', isNormalized: true } as const
+  expect(await registerSchema(client, json, signal)).toEqual({ id: 1, version: 1 })
+  expect(await ask('GET /schemas/ids/1')).toMatchObject({ schema: '{"maxLength":3,"type":"string"}' })
+})
+
 it('sets the compatibility level of a subject, and resets it to the default', async () => {
   const { client, ask } = createInMemoryRegistryClient()
   await setLevel(client, { subject: 'orders-value', level: 'FULL' }, signal)

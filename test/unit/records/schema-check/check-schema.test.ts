@@ -116,15 +116,40 @@ it('uses the level of the subject’s context', async () => {
   expect(await judge(order(id, total), ':.eu:orders')).toMatchObject({ state: 'incompatible', level: 'BACKWARD_TRANSITIVE' })
 })
 
-it('explains with the inherited level if the subject reports NONE and still rejects, as in Apicurio', async () => {
+it('explains with the inherited level if the subject reports NONE and still rejects, as in Apicurio 2', async () => {
   const { client, ask } = await filled('BACKWARD')
   await ask('PUT /config', { compatibility: 'BACKWARD' })
   const apicurio: RegistryClient = {
     request: async (path, options) =>
-      path === '/config/orders-value' ? '{"compatibilityLevel":"NONE"}' : await client.request(path, options),
+      path.startsWith('/config/orders-value') ? '{"compatibilityLevel":"NONE"}' : await client.request(path, options),
   }
   const verdict = await checkSchema(apicurio, { ...latestAgain, schema: order({ ...id, type: 'int' }) }, signal)
   expect(verdict).toMatchObject({ state: 'incompatible', level: 'BACKWARD', places: [{ field: 'id' }] })
+})
+
+it('applies the level that a subject inherits in Apicurio 3, but keeps a subject’s own NONE', async () => {
+  const { client, ask } = await filled('NONE')
+  await ask('PUT /config', { compatibility: 'BACKWARD_TRANSITIVE' })
+  expect(await checkSchema(client, latestAgain, signal)).toMatchObject({ state: 'compatible', level: 'NONE' })
+  await ask('DELETE /config/orders-value')
+  const apicurio: RegistryClient = {
+    request: async (path, options) =>
+      path === '/config/orders-value' ? '{"compatibilityLevel":"NONE"}' : await client.request(path, options),
+  }
+  expect(await checkSchema(apicurio, latestAgain, signal)).toMatchObject({ state: 'incompatible', reason: { version: 1 } })
+})
+
+it('applies its own rules if the registry’s check cannot resolve references, as in Apicurio', async () => {
+  const { client, ask } = await filled('BACKWARD')
+  await ask('POST /subjects/money/versions', { schema: '{"type":"fixed","name":"Money","size":8}' })
+  const apicurio = failing(client, /^\/compatibility/, 422)
+  const references = [{ name: 'Money', subject: 'money', version: 1 }]
+  const judge = async (tip: Field) =>
+    (await checkSchema(apicurio, { ...latestAgain, schema: order(id, total, tip), references }, signal)).state
+  expect(await judge({ name: 'tip', type: ['null', 'Money'], default: null })).toBe('compatible')
+  expect(await judge({ name: 'tip', type: 'Money' })).toBe('incompatible')
+  expect(await judge({ name: 'tip', type: 'Mony' })).toBe('invalid')
+  expect(await checkSchema(apicurio, latestAgain, signal)).toMatchObject({ state: 'invalid' })
 })
 
 const line = (...fields: readonly Field[]) => ({ type: 'record', name: 'Line', fields })
