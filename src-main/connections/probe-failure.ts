@@ -13,7 +13,7 @@ import { findProtocolMismatch } from './probe-protocol.ts'
 
 type StepName = ConnectionTestStep['step']
 /** `detail` is the sentence for the user. `offer` has settings that would fix the problem, such as address mappings. */
-type Explanation = Pick<ConnectionTestStep, 'step' | 'detail' | 'offer'>
+type Explanation = Pick<ConnectionTestStep, 'step' | 'detail' | 'offer' | 'required'>
 
 /** A wrong security protocol cannot be what made one of these steps fail. */
 const networkSteps: readonly StepName[] = ['tunnel', 'dns', 'tcp', 'advertised']

@@ -4,11 +4,12 @@ import type { Endpoint, TlsOptions } from '../../broker-core/kafka/env/network.t
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
 import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
+import type { ConnectionTestStep } from '../contract/views/app.ts'
 import { type ProbeContext, testStepTimeoutMs } from './probe-network.ts'
 
 const anyCertificate: TlsOptions = { rejectUnauthorized: false }
 
-interface ProtocolMismatch {
+interface ProtocolMismatch extends Pick<ConnectionTestStep, 'required'> {
   /** The step of the connection test whose settings are wrong. */
   readonly step: 'tls' | 'sasl'
   readonly detail: string
@@ -24,7 +25,13 @@ async function findTlsMismatch(endpoint: Endpoint, { security, env }: ProbeConte
   const usesSasl = security.sasl !== undefined
   if (security.tls === undefined) {
     if (!(await acceptsTls(endpoint, env))) return undefined
-    return { step: 'tls', detail: `this port uses TLS: choose ${usesSasl ? 'SASL over ' : ''}TLS as the security protocol` }
+    const mechanisms = (await probeSaslMechanisms(endpoint, anyCertificate, env)) ?? []
+    const needsSasl = usesSasl || mechanisms.length > 0
+    return {
+      step: 'tls',
+      detail: `this port uses TLS: choose ${needsSasl ? 'SASL over ' : ''}TLS as the security protocol`,
+      required: { protocol: needsSasl ? 'sasl-tls' : 'tls', mechanisms },
+    }
   }
   const withoutTls = undefined
   const respondsWithoutTls = (await probeSaslMechanisms(endpoint, withoutTls, env)) !== undefined
@@ -33,7 +40,7 @@ async function findTlsMismatch(endpoint: Endpoint, { security, env }: ProbeConte
 }
 
 /** Returns a mismatch if the broker offers SASL mechanisms, but the connection has no SASL settings. */
-export async function findMissingSasl(
+async function findMissingSasl(
   endpoint: Endpoint,
   { security: { tls, sasl }, env }: ProbeContext,
 ): Promise<ProtocolMismatch | undefined> {
@@ -44,7 +51,15 @@ export async function findMissingSasl(
   return {
     step: 'sasl',
     detail: `the broker requires authentication with ${offered.join(', ')}: choose ${protocol} as the security protocol`,
+    required: { protocol: tls === undefined ? 'sasl-plaintext' : 'sasl-tls', mechanisms: offered },
   }
+}
+
+/** Whether the broker requires TLS or SASL that the connection lacks. TLS is only tried on a port that does not respond without it. */
+export async function isSecurityMissing(endpoint: Endpoint, { security: { tls, sasl }, env }: ProbeContext): Promise<boolean> {
+  if (sasl !== undefined) return false
+  const offered = await probeSaslMechanisms(endpoint, tls, env)
+  return offered === undefined ? tls === undefined && (await acceptsTls(endpoint, env)) : offered.length > 0
 }
 
 async function acceptsTls(endpoint: Endpoint, env: Env): Promise<boolean> {

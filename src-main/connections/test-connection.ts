@@ -19,7 +19,7 @@ import { securityOptions, type ClientSecurity } from './authentication/credentia
 import { testAdvertisedAddresses } from './probe-advertised.ts'
 import { explainStepFailure } from './probe-failure.ts'
 import { type ProbeContext, testStepTimeoutMs, testDns, testTcp, testTls, testTunnel } from './probe-network.ts'
-import { findMissingSasl } from './probe-protocol.ts'
+import { isSecurityMissing } from './probe-protocol.ts'
 
 interface PlannedStep {
   readonly step: ConnectionTestStep['step']
@@ -119,11 +119,11 @@ async function testKerberos({ endpoints, security }: ProbeContext): Promise<stri
   return contexts[0]?.principal
 }
 
-/** A broker that expects SASL closes a connection that has none. Retries are futile then, so the timeout is short. */
+/** A broker that expects TLS or SASL closes a connection that lacks it. Retries are futile then, so the timeout is short. */
 async function chooseTimeoutMs(context: ProbeContext): Promise<number> {
   const [endpoint] = context.endpoints
-  const isSaslMissing = endpoint !== undefined && (await findMissingSasl(endpoint, context)) !== undefined
-  return isSaslMissing ? testStepTimeoutMs / 10 : testStepTimeoutMs
+  const isFutile = endpoint !== undefined && (await isSecurityMissing(endpoint, context))
+  return isFutile ? testStepTimeoutMs / 10 : testStepTimeoutMs
 }
 
 /** Queries a bootstrap address, so that problems with the advertised addresses are reported in their own step. */

@@ -47,6 +47,8 @@ export type FailureReason =
   | 'TARGET_TOPIC_MISSING'
   /** The write check has rejected a record. `rejection` says why. */
   | 'RECORDS_REJECTED'
+  /** The connection has no schema registry. */
+  | 'REGISTRY_REQUIRED'
   /** A copy or a slice cannot fetch or register the schemas of its records. */
   | 'SCHEMAS_UNAVAILABLE'
   /** A bundle would contain a password, token or private key. */

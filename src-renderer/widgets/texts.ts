@@ -11,6 +11,8 @@ export const texts = {
   learnMore: 'Learn more',
   loading: 'Loading',
   retry: 'Retry',
+  reloadFile: 'Reload file',
+  editConnection: 'Edit connection',
   cancel: 'Cancel',
   close: 'Close',
   open: 'Open',

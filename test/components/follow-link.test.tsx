@@ -3,10 +3,12 @@ import { expect, it } from 'vitest'
 import type { ConnectionView } from '../../src-main/contract/views/app.ts'
 import { followLink } from '../../src-renderer/app/links/follow-link.ts'
 import { LinkDialog } from '../../src-renderer/app/links/link-dialog.tsx'
+import { dialogTexts } from '../../src-renderer/features/connections/dialog/dialog-texts.ts'
 import { findActiveRoute } from '../../src-renderer/navigation/tabs.ts'
 import { useToasts } from '../../src-renderer/widgets/dialogs/toasts.ts'
 import { foreignConnection as staging, localConnection as local } from './harness/connections.ts'
 import { renderComponent } from './harness/render.tsx'
+import { fill, press } from './harness/steps.ts'
 
 const host = staging.bootstrap.join()
 const toLink = (address: string, page = 'group/billing', id = 'A') => `kafka://${address}/?cluster=${id}&page=${page}&v=1`
@@ -21,6 +23,7 @@ async function follow(link: string, connections: ConnectionView[], clusterIds: R
     {
       'connections.clusterIds': clusterIds,
       'connections.identify': foundId,
+      'connections.test': [],
       'connections.add': { ...staging, id: 'opened-1' },
       'connections.remove': null,
     },
@@ -61,6 +64,23 @@ it.each(['A', 'B'])('asks before it connects to an unknown host, which turns out
   if (foundId === 'A') return expect.poll(findActiveRoute).toMatchObject({ connection: 'opened-1' })
   await screen.findByText(/different cluster/)
   expect([findActiveRoute(), bridge.inputs('connections.remove')]).toEqual([undefined, [{ connection: 'opened-1' }]])
+})
+
+it('offers to add the connection that a secured cluster needs, and then opens the link', async () => {
+  const { bridge, user } = await follow(toLink(host), [local], { local: 'L' })
+  const required = { protocol: 'sasl-tls', mechanisms: ['SCRAM-SHA-256'] } as const
+  bridge.respond({ 'connections.test': [{ step: 'tls', state: 'failed', detail: '', durationMs: 1, required }] })
+  await press(user, 'Connect read-only')
+  await screen.findByText(/requires TLS and SASL/)
+  expect(bridge.inputs('connections.add')).toEqual([])
+  bridge.respond({ 'connections.test': [] })
+  await press(user, 'Add connection…')
+  await fill(user, dialogTexts.signIn.user, 'app')
+  await fill(user, dialogTexts.signIn.password, 'secret')
+  await press(user, dialogTexts.dialog.addTitle)
+  await expect.poll(findActiveRoute).toEqual({ kind: 'group', connection: 'opened-1', group: 'billing' })
+  const security = { protocol: 'sasl-tls', mechanism: 'SCRAM-SHA-256' }
+  expect(bridge.inputs('connections.add')).toMatchObject([{ bootstrap: [host], readOnly: true, security }])
 })
 
 const messages = { kind: 'topic', connection: 'staging', topic: 'orders', view: 'messages' }

@@ -1,7 +1,8 @@
-import { screen, waitFor } from '@testing-library/react'
+import { renderHook, screen, waitFor } from '@testing-library/react'
 import { expect, it } from 'vitest'
-import { savedView, type SavedView } from '../../src-main/contract/calls/saved.ts'
+import { type SavedFileState, savedView, type SavedView } from '../../src-main/contract/calls/saved.ts'
 import { MessagesView } from '../../src-renderer/features/messages/messages-view.tsx'
+import { useOwnQueries } from '../../src-renderer/features/messages/views/own-queries.ts'
 import { saveUiState, usePreferences } from '../../src-renderer/preferences/preferences.ts'
 import { expectAccessible } from './harness/accessibility.ts'
 import { neverRespond } from './harness/fake-bridge.ts'
@@ -18,8 +19,8 @@ const large = savedView.parse({
   valueDecoder: 'cbor',
 })
 
-function open(name: string, view: SavedView = large) {
-  const file = { records: [], searches: [], views: [view], warnings: [], path: '/team.yaml', isChosen: true, problem: null }
+function open(name: string, view: SavedView = large, isChosen = true) {
+  const file = { records: [], searches: [], views: [view], warnings: [], path: '/team.yaml', isChosen, problem: null }
   const page = (
     <MessagesView connection="local" topic="orders" at={undefined} shown={{ view: name }} withInspector={list => list} />
   )
@@ -67,6 +68,28 @@ it.each(['js: true', '/(a+)+$/'])('runs %s from a view only after Enter', async 
   expect(bridge.inputs('records.scan')).toEqual([])
   await user.keyboard('{Enter}')
   await waitFor(() => expect(bridge.inputs('records.scan')).toHaveLength(1))
+})
+
+it.each([
+  ['/^A-\\d+/', 1],
+  ['js: true', 0],
+])('opens %s from the user’s own file with %i searches', async (query, searches) => {
+  const { bridge } = await open('Large', { ...large, query }, false)
+  await screen.findByDisplayValue(query)
+  await waitFor(() => expect([...bridge.inputs('records.open'), ...bridge.inputs('records.scan')]).not.toEqual([]))
+  expect(bridge.inputs('records.scan')).toHaveLength(searches)
+})
+
+it('trusts a regular expression in a shared file once the user has saved it, until someone changes it', async () => {
+  const view = { ...large, query: '/^A-/' }
+  const { user } = await open('Large', view)
+  const { result } = renderHook(useOwnQueries)
+  const file = { isChosen: true } as SavedFileState
+  expect(result.current.mustWait(view, file)).toBe(true)
+  await chooseEntry(user, 'Save this view…')
+  await press(user, 'Replace view')
+  await waitFor(() => expect(result.current.mustWait(view, file)).toBe(false))
+  expect(result.current.mustWait({ query: '/(a+)+$/' }, file)).toBe(true)
 })
 
 it('says that a linked view is missing, and renames and deletes another', async () => {

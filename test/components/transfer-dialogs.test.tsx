@@ -62,13 +62,20 @@ it('does not import a file with an invalid line', async () => {
 })
 
 it.each([
-  ['has a problem', { ...buildPreview(null), problem: 'line 3 is invalid' }],
+  [
+    'has a problem',
+    {
+      ...buildPreview(null),
+      problem: 'line 3 is invalid',
+      failure: { code: 'BAD_INPUT', message: 'line 3 is invalid' } as const,
+    },
+  ],
   ['cannot be read', failWith({ code: 'BAD_INPUT', message: 'line 3 is invalid' })],
 ])('previews a file again that %s', async (_, blocked) => {
   const { user, bridge } = await renderImport('flights.jsonl', blocked)
   await screen.findByRole('alert')
   bridge.respond({ 'access.forgetRefusals': null, 'transfer.preview': buildPreview(null) })
-  await user.click(screen.getByRole('button', { name: 'Retry' }))
+  await user.click(screen.getByRole('button', { name: 'Reload file' }))
   await screen.findByRole('button', { name: 'Import 2 records' })
 })
 

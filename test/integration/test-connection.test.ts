@@ -86,6 +86,16 @@ describe('the connection test names the cause', () => {
     ])
   })
 
+  it('with the security settings that the broker requires', async () => {
+    const ports = [await securedBroker([]), await securedBroker(['PLAIN']), await broker(['SCRAM-SHA-512'])]
+    const tests = await Promise.all(ports.map(port => testConnection([`localhost:${port}`], new AbortController().signal)))
+    expect(tests.map(steps => steps.find(step => step.state === 'failed')?.required)).toEqual([
+      { protocol: 'tls', mechanisms: [] },
+      { protocol: 'sasl-tls', mechanisms: ['PLAIN'] },
+      { protocol: 'sasl-plaintext', mechanisms: ['SCRAM-SHA-512'] },
+    ])
+  })
+
   // The client retries for five seconds before the cause is looked up.
   if (bulk(false, true))
     it('for a port that requires TLS', async () => {

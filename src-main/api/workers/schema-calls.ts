@@ -30,7 +30,8 @@ export function schemaCalls(context: WorkerContext): Partial<Handlers> {
   const { sources: connections } = context
   const requireRegistry = (connection: string) => {
     const { registry } = connections.get(connection)
-    if (registry === null) throw badInput('the connection has no schema registry', 'Add one in the connection settings.')
+    if (registry === null)
+      throw badInput('the connection has no schema registry', 'Add one in the connection settings.', 'REGISTRY_REQUIRED')
     return registry
   }
   /** Opens what is needed to check a topic's records against the registry's schemas. */

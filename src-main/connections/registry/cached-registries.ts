@@ -37,12 +37,10 @@ export function cachedRegistries(
     find,
     get(connection) {
       const found = find(connection)
-      const hint =
-        connection === 'local'
-          ? 'Start the cluster if it is stopped, or turn its registry on.'
-          : 'Add one in the connection settings.'
-      if (found === null) throw refused('this connection has no schema registry', hint)
-      return found
+      if (found !== null) return found
+      const message = 'this connection has no schema registry'
+      if (connection === 'local') throw refused(message, 'Start the cluster if it is stopped, or turn its registry on.')
+      throw refused(message, 'Add one in the connection settings.', 'REGISTRY_REQUIRED')
     },
   }
 }

@@ -303,4 +303,6 @@ export interface ConnectionTestStep {
   readonly durationMs: number
   /** A change to the tunnel settings that would fix this step. */
   readonly offer?: TunnelSuggestion
+  /** Set if the step has failed because the broker requires TLS or SASL. `mechanisms` are those that it offers. */
+  readonly required?: { readonly protocol: ConnectionSecurity['protocol']; readonly mechanisms: readonly string[] }
 }

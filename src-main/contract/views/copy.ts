@@ -45,6 +45,7 @@ export interface CopyPreview {
   readonly target: { readonly exists: boolean; readonly partitionCount: number; readonly keepsPartitions: boolean }
   /** Why the copy would be rejected; null if it can run. */
   readonly problem: string | null
+  readonly problemCode?: Failure['code']
   readonly problemReason?: FailureReason
   /** Set if the problem is a rejected record. */
   readonly rejection?: Failure['rejection']

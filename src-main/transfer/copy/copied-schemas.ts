@@ -122,7 +122,7 @@ export class CopiedSchemas {
         throw refused(
           `the records use schema ${schema.id}, but the target has no schema registry`,
           `Add one to its connection. ${copyWithoutSchemasHint}`,
-          'SCHEMAS_UNAVAILABLE',
+          'REGISTRY_REQUIRED',
         )
       const registration = { registry, sourceSchemas, resolvedSchema, isDryRun, signal }
       candidate.inTarget = await findOrRegisterSchema(registration, schema, this.#findSubjectInTarget(candidate))

@@ -34,6 +34,7 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
     offsetsTotal: countOffsets(sourceRanges.ranges),
     target: { exists: target.exists, partitionCount: target.partitionCount, keepsPartitions },
     problem: failure === undefined ? null : joinHint(failure),
+    ...(failure && { problemCode: failure.code }),
     ...(failure?.reason && { problemReason: failure.reason }),
     ...(failure?.rejection && { rejection: failure.rejection }),
     ...(!keepsPartitions && { partitioning: gate.writeGate.partitioning }),

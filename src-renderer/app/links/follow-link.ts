@@ -1,5 +1,6 @@
 // Follows a `kafka://` link. Anyone can write one, so it never leads to an unknown host or to another cluster without asking.
 import { create } from 'zustand'
+import type { ConnectionTestStep } from '../../../src-main/contract/views/app.ts'
 import { type ClusterLink, parseClusterLink } from '../../../src-main/shared/cluster-link.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useConnections } from '../../common/cluster/connections.ts'
@@ -21,10 +22,14 @@ export interface LinkRequest extends ClusterMatch {
   readonly abort: AbortController
 }
 
+export type RequiredSecurity = NonNullable<ConnectionTestStep['required']>
+
 interface PendingLink {
   readonly request?: LinkRequest
   readonly isConnecting?: boolean
   readonly problem?: string
+  /** The security that the link's address requires, so that a temporary connection cannot open it. */
+  readonly required?: RequiredSecurity
 }
 
 /** The link that `LinkDialog` is asking about. */
@@ -81,12 +86,15 @@ async function listKnownClusters(): Promise<KnownCluster[]> {
 }
 
 /** Without a connection, this adds a read-only one to the link's address, which lasts until the app quits. */
-export async function openLinkIn(request: LinkRequest, known: KnownCluster | undefined): Promise<void> {
+export async function openLinkIn(request: LinkRequest, known: Pick<KnownCluster, 'id' | 'clusterId'> | undefined): Promise<void> {
   const { link, abort } = request
   try {
     // A connection is pinned to its cluster id, so a known one needs no check.
     const isVerified = known?.clusterId !== undefined
     if (!isVerified) usePendingLink.setState({ request, isConnecting: true }, true)
+    const required = known === undefined ? await findRequiredSecurity(link, abort.signal) : undefined
+    if (abort.signal.aborted) return
+    if (required !== undefined) return usePendingLink.setState({ request, required }, true)
     const connection = known?.id ?? (await addTemporaryConnection(link))
     const problem = isVerified ? undefined : await checkCluster(connection, link, abort.signal)
     if (problem !== undefined && known === undefined) await bridge.call('connections.remove', { connection })
@@ -98,6 +106,12 @@ export async function openLinkIn(request: LinkRequest, known: KnownCluster | und
   } catch (error) {
     if (!abort.signal.aborted) usePendingLink.setState({ request, problem: failureOf(error).message }, true)
   }
+}
+
+/** A client without TLS or SASL would retry until its timeout, whereas the connection test names the cause at once. */
+async function findRequiredSecurity({ bootstrap }: ClusterLink, signal: AbortSignal): Promise<RequiredSecurity | undefined> {
+  const steps = await bridge.call('connections.test', { bootstrap: [...bootstrap] }, signal)
+  return steps.find(step => step.required !== undefined)?.required
 }
 
 async function addTemporaryConnection({ bootstrap }: ClusterLink): Promise<string> {

@@ -15,11 +15,14 @@ import { practiceConnectionPrefix } from '../../../src-main/contract/limits.ts'
 import { ActiveTab, FocusedTab } from '../../bridge/active.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { PracticeGate } from '../../features/labs/practice-connection.tsx'
+import { editConnection } from '../../navigation/page-actions.ts'
 import type { Route } from '../../navigation/pages.ts'
+import { findConnectionId } from '../../navigation/tab-history.ts'
 import { listVisibleIds, type Tab } from '../../navigation/tab-layout.ts'
 import { activateTab, closeTabsOf, isCollecting, keepTab, showBeside, toScope, useTabs } from '../../navigation/tabs.ts'
 import { isNumber, useRemembered } from '../../preferences/use-remembered.ts'
 import { TabScopeContext } from '../../tab-state/tab-state.ts'
+import { EditConnectionContext } from '../../widgets/display/states.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { EmptyState } from '../../widgets/display/states.tsx'
 import { Resizer } from '../../widgets/layout/resizer.tsx'
@@ -180,7 +183,9 @@ const Sheet = memo(function Sheet({ tab, Page, isVisible, isActive, side, namesC
             <ActiveTab value={isVisible}>
               <FocusedTab value={isActive}>
                 <ConnectionGate route={route}>
-                  <Page route={route} />
+                  <ConnectionEditor route={route}>
+                    <Page route={route} />
+                  </ConnectionEditor>
                 </ConnectionGate>
               </FocusedTab>
             </ActiveTab>
@@ -250,4 +255,12 @@ class ErrorBoundary extends Component<{ readonly children: ReactNode }, ErrorBou
       </EmptyState>
     )
   }
+}
+
+/** Lets the page's failures offer the form of its connection. */
+function ConnectionEditor({ route, children }: { readonly route: Route; readonly children: ReactNode }) {
+  const id = findConnectionId(route)
+  const isRemote = useConnection(id ?? '')?.kind === 'foreign'
+  const edit = useMemo(() => (id !== undefined && isRemote ? () => editConnection(id) : null), [id, isRemote])
+  return <EditConnectionContext value={edit}>{children}</EditConnectionContext>
 }

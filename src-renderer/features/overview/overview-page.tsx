@@ -13,7 +13,14 @@ import { openPage } from '../../navigation/tabs.ts'
 import { RecentEventsStrip } from '../../timeline/recent-strip.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Page, Scroll } from '../../widgets/layout/layout.tsx'
-import { FailureState, MissingBanner, Skeleton, StaleBanner, useNow } from '../../widgets/display/states.tsx'
+import {
+  EditConnectionContext,
+  FailureState,
+  MissingBanner,
+  Skeleton,
+  StaleBanner,
+  useNow,
+} from '../../widgets/display/states.tsx'
 import { StorageBanner } from '../../widgets/display/storage-banner.tsx'
 import { storageProblems } from '../../widgets/display/storage-problems.ts'
 import { savedField } from '../../tab-state/tab-state.ts'
@@ -195,7 +202,10 @@ function OverviewPlaceholder({ failure, isForeign, retry }: OverviewPlaceholderP
   if (failure === undefined) return <Skeleton lines={8} />
   return (
     <div className={styles.unknown}>
-      <FailureState failure={failure} onRetry={retry} />
+      {/* The button below is shown for every failure. */}
+      <EditConnectionContext value={null}>
+        <FailureState failure={failure} onRetry={retry} />
+      </EditConnectionContext>
       {isForeign && <Button onClick={() => openPage({ kind: 'connections' })}>{texts.cluster.editConnection}</Button>}
     </div>
   )

@@ -69,7 +69,7 @@ export function OpenBundleDialog({ pageConnection, onClose }: OpenBundleDialogPr
       <FileChoice onPath={onUploaded}>
         <TextField label={words.path} hideLabel hint={words.pathHint} mono value={typedPath} onChange={setTypedPath} />
       </FileChoice>
-      {failure !== undefined && <RetryableFailure failure={failure} onRetry={() => void reload()} />}
+      {failure !== undefined && <RetryableFailure failure={failure} readsFile onRetry={() => void reload()} />}
       {failure === undefined && path !== '' && (bundle === undefined ? <Skeleton lines={3} /> : <Contents summary={bundle} />)}
       <LocalNames names={localTopicNames} onChange={(topic, name) => setTypedNames(new Map(typedNames).set(topic, name))} />
     </FormDialog>

@@ -1,5 +1,5 @@
 // What a view shows instead of its data, or above it: loading, empty, failed, stale and incomplete. `Loaded` chooses among them.
-import { useLayoutEffect, useRef, useState, type CSSProperties, type ReactNode } from 'react'
+import { createContext, useContext, useLayoutEffect, useRef, useState, type CSSProperties, type ReactNode } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { Copy } from 'lucide-react'
 import { useIsActiveTab } from '../../bridge/active.ts'
@@ -10,6 +10,7 @@ import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 import { describeFailure } from '../../../src-main/shared/wording/failure-text.ts'
 import styles from './states.module.css'
 import { FailureHelp } from './manual-link.tsx'
+import { canRetry, type FailureCause, needsConnectionChange } from './retry-rule.ts'
 import { texts } from '../texts.ts'
 import { StableHeight } from '../layout/stable-height.tsx'
 import { actionFailures } from '../use-action.ts'
@@ -62,10 +63,39 @@ const Command = ({ text }: { readonly text: string }) => (
   </div>
 )
 
-const PlainRetryButton = ({ onRetry }: { readonly onRetry: (() => void) | undefined }) =>
-  onRetry === undefined ? null : <Button onClick={onRetry}>{texts.retry}</Button>
+/** Opens the form of the page's connection. Null if the page has no connection with a form. */
+export const EditConnectionContext = createContext<(() => void) | null>(null)
 
-/** An error with its explanation, Kafka's name for it and a button to try again. */
+interface RetryProps {
+  readonly onRetry?: (() => void) | undefined
+  /** Without it, the cause is taken to be temporary. */
+  readonly failure?: FailureCause | undefined
+  /** The request reads a file, which the user can correct without changing the request. */
+  readonly readsFile?: boolean
+}
+
+/** Renders nothing where another attempt cannot help. */
+function PlainRetryButton({ onRetry, failure, readsFile = false }: RetryProps) {
+  if (onRetry === undefined) return null
+  if (failure === undefined || canRetry(failure)) return <Button onClick={onRetry}>{texts.retry}</Button>
+  const isFileInvalid = readsFile && failure.code === 'BAD_INPUT' && failure.reason === undefined
+  return isFileInvalid ? <Button onClick={onRetry}>{texts.reloadFile}</Button> : null
+}
+
+/** The controls that can fix the failure of a page. */
+function FailureActions({ failure, onRetry }: RetryProps & { readonly failure: Failure }) {
+  const editConnection = useContext(EditConnectionContext)
+  return (
+    <>
+      {editConnection !== null && needsConnectionChange(failure) && (
+        <Button onClick={editConnection}>{texts.editConnection}</Button>
+      )}
+      <PlainRetryButton failure={failure} onRetry={onRetry} />
+    </>
+  )
+}
+
+/** An error with its explanation, Kafka's name for it and the controls that can fix it. */
 export function FailureState({ failure, onRetry }: { readonly failure: Failure; readonly onRetry?: (() => void) | undefined }) {
   // An old or restricted cluster is not broken, and another attempt would not help.
   if (failure.kafkaError === 'UNSUPPORTED_VERSION') return <EmptyState title={texts.unsupported}>{failure.message}</EmptyState>
@@ -75,11 +105,9 @@ export function FailureState({ failure, onRetry }: { readonly failure: Failure; 
       {failure.kafkaError !== undefined && <code className="mono">{failure.kafkaError}</code>}
       {failure.hint !== undefined && <p>{failure.hint}</p>}
       <FailureHelp failure={failure} />
-      {onRetry !== undefined && (
-        <div className={styles.actions}>
-          <PlainRetryButton onRetry={onRetry} />
-        </div>
-      )}
+      <div className={styles.actions}>
+        <FailureActions failure={failure} onRetry={onRetry} />
+      </div>
     </div>
   )
 }
@@ -105,9 +133,9 @@ export function FailureText({ failure }: { readonly failure: Failure }) {
 }
 
 /** The failure of a dialog's plan or preview, which is not repeated until the form changes. */
-export const RetryableFailure = ({ failure, onRetry }: { readonly failure: Failure; readonly onRetry: () => void }) => (
+export const RetryableFailure = (props: RetryProps & { readonly failure: Failure }) => (
   <div>
-    <FailureText failure={failure} /> <RetryButton onRetry={onRetry} />
+    <FailureText failure={props.failure} /> <RetryButton {...props} />
   </div>
 )
 
@@ -125,7 +153,7 @@ export function Banner(props: {
   )
 }
 
-/** Says how old the data is and why, with a button to try again. */
+/** Says how old the data is and why, with the controls that can fix it. */
 export function StaleBanner(props: {
   readonly asOfMs: number
   readonly failure: Failure
@@ -133,7 +161,7 @@ export function StaleBanner(props: {
 }) {
   const nowMs = useNow(1_000)
   return (
-    <Banner tone="warn" actions={<PlainRetryButton onRetry={props.onRetry} />}>
+    <Banner tone="warn" actions={<FailureActions failure={props.failure} onRetry={props.onRetry} />}>
       {texts.asOf(formatDuration(Math.max(0, nowMs - props.asOfMs)), props.failure.message)}
     </Banner>
   )
@@ -153,8 +181,8 @@ export const MissingBanner = ({ missing, onRetry }: MissingProps) =>
   )
 
 /** A retry button for data that may be missing because access was denied. */
-export const RetryButton = ({ onRetry }: Pick<MissingProps, 'onRetry'>) => (
-  <PlainRetryButton onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
+export const RetryButton = ({ onRetry, ...cause }: RetryProps) => (
+  <PlainRetryButton {...cause} onRetry={onRetry && (() => clearDenialsAndRetry(onRetry))} />
 )
 
 /** Clears the cached authorization failures first, which would otherwise delay the retry. */

@@ -146,7 +146,11 @@ async function test(context: ConnectionsContext, name: string | undefined): Prom
   const { runTestSteps } = await import('../../connection/test-steps.ts')
   const steps = await runTestSteps({ ...context, given: { ...given, connection } })
   const failed = steps.filter(({ state }) => state === 'failed')
-  const json = { name: connection ?? null, ok: failed.length === 0, steps: steps.map(({ offer: _offer, ...step }) => step) }
+  const json = {
+    name: connection ?? null,
+    ok: failed.length === 0,
+    steps: steps.map(({ offer: _offer, required: _required, ...step }) => step),
+  }
   const subject = connection ?? 'The connection'
   await print(context, json, [...formatSteps(steps), ...(json.ok ? [`${subject} works.`] : [])])
   if (json.ok) return

@@ -90,6 +90,7 @@ function throwWithHint(error: unknown): never {
 const optionHints: Readonly<Partial<Record<FailureReason, readonly string[]>>> = {
   TARGET_TOPIC_MISSING: ['--create creates it like the source.'],
   RECORDS_REJECTED: ['--skip-refused leaves such records out.'],
+  REGISTRY_REQUIRED: ['--to-registry names the target’s registry; --no-schemas does without.'],
   SCHEMAS_UNAVAILABLE: ['--registry and --to-registry name the registries; --no-schemas does without.'],
   UNMASKABLE_RECORDS: ['Add --unmaskable skip or --unmaskable placeholder.'],
 }

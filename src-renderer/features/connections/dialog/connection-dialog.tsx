@@ -41,6 +41,8 @@ const words = dialogTexts.dialog
 interface ConnectionDialogProps {
   /** The connection to edit, or undefined to add one. */
   readonly view: ConnectionView | undefined
+  /** The fields that a new connection starts with. */
+  readonly initial?: Partial<ConnectionDraft>
   /** Focuses the box into which client settings can be pasted. */
   readonly startsWithPaste: boolean
   readonly onSaved: (connection: string) => void
@@ -48,11 +50,13 @@ interface ConnectionDialogProps {
 }
 
 /** Validation errors appear only after the first attempt to save or test. */
-export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: ConnectionDialogProps) {
-  const [draft, setDraft] = useState<ConnectionDraft>(() => (view === undefined ? blankDraft : createConnectionDraft(view)))
+export function ConnectionDialog({ view, initial, startsWithPaste, onSaved, onClose }: ConnectionDialogProps) {
+  const [draft, setDraft] = useState<ConnectionDraft>(() =>
+    view === undefined ? { ...blankDraft, ...initial } : createConnectionDraft(view),
+  )
   const [showsProblems, setShowsProblems] = useState(false)
   const [isPasting, setPasting] = useState(view === undefined)
-  const [isExpanded, setExpanded] = useState(view !== undefined)
+  const [isExpanded, setExpanded] = useState(view !== undefined || initial !== undefined)
   const [keyStorePasswords, setKeyStorePasswords] = useState<readonly string[]>([])
   const saving = useSaving(view, onSaved, onClose)
   const test = useConnectionTest()

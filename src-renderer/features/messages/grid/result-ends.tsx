@@ -6,6 +6,7 @@ import { hasEndOffsets } from '../../../../src-main/shared/text/offset-text.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
+import { canRetry } from '../../../widgets/display/retry-rule.ts'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { isSeek } from '../reading/read-context.ts'
 import { hasEndTimePassed } from '../reading/session-loader.ts'
@@ -58,7 +59,8 @@ function findStartAction(messages: Messages): { readonly label: string; readonly
   const { earlier, reading, rows, context } = messages
   if (earlier === null) return undefined
   if (earlier.pager === null) return { label: words.showEarlier, run: earlier.show }
-  if (earlier.pager.failure !== null) return { label: words.retry, run: earlier.pager.retry }
+  if (earlier.pager.failure !== null)
+    return canRetry(earlier.pager.failure) ? { label: words.retry, run: earlier.pager.retry } : undefined
   // An offset at the end of the log has only earlier neighbours.
   const timestampMs = (rows[0] ?? earlier.pager.window.rows.at(-1))?.timestampMs ?? -1
   if (reading.choice.kind !== 'record' || context.partitions === null || timestampMs <= 0) return undefined

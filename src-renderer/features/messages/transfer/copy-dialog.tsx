@@ -133,7 +133,10 @@ function CopyPreviewView({ preview: { data, failure, reload }, form, chosenCount
           <span className="bad" role="alert">
             {describeProblem({ message: data.problem })}
           </span>{' '}
-          <RetryButton onRetry={() => void reload()} />
+          <RetryButton
+            failure={data.problemCode && { code: data.problemCode, ...(data.problemReason && { reason: data.problemReason }) }}
+            onRetry={() => void reload()}
+          />
         </p>
       )}
       {data.problem === null && data.isWhole && data.records < chosenCount && (

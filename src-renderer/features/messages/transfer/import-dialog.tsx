@@ -234,6 +234,7 @@ function ParsedFile({ preview: { data, failure, reload }, format, form, onChange
       )}
       <RetryableFailure
         failure={failure.invalidBytes === undefined ? failure : { ...failure, hint: importTexts.chooseEncoding }}
+        readsFile
         onRetry={() => void reload()}
       />
     </>

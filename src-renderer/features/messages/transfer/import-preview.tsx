@@ -40,7 +40,7 @@ export function ImportSummary({ preview, onRetry }: ImportPreviewProps) {
           <span className="bad" role="alert">
             {describeImportProblem(preview.failure ?? { code: 'BAD_INPUT', message: problem })}
           </span>{' '}
-          <RetryButton onRetry={onRetry} />
+          <RetryButton failure={preview.failure} readsFile onRetry={onRetry} />
         </p>
       )}
       <p role="status">{describeEmptySelection(preview) ?? formatCounts(counts, isCutShort)}</p>

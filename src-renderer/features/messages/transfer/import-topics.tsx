@@ -100,7 +100,7 @@ function OtherPreview({ request, onPreview }: OtherPreviewProps) {
   }, [onPreview, topic, data, failure])
   return (
     <div className={styles.otherPreview}>
-      {failure !== undefined && <RetryableFailure failure={failure} onRetry={() => void reload()} />}
+      {failure !== undefined && <RetryableFailure failure={failure} readsFile onRetry={() => void reload()} />}
       {failure === undefined && data !== undefined && <ImportSummary preview={data} onRetry={() => void reload()} />}
     </div>
   )

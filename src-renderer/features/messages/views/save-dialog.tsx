@@ -19,6 +19,7 @@ import { positionText, type StartChoice } from '../toolbar/start-choice.ts'
 import type { ColumnsInView } from '../toolbar/view-menu.tsx'
 import type { Messages } from '../use-messages.ts'
 import { useOpenView } from './open-view.tsx'
+import { useOwnQueries } from './own-queries.ts'
 import { texts as savedViewTexts } from './texts.ts'
 import { summarizeView, describeViewTopics, isForAnyTopic } from './view-route.ts'
 import { toSavedColumns } from './view-columns.ts'
@@ -45,11 +46,13 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
   // The saved view that the page is currently showing, if any.
   const [openView, setOpenView] = useOpenView()
   const [isOnlyQuery, setOnlyQuery] = useState(false)
+  const ownQueries = useOwnQueries()
   const fullView = buildViewFromPage(messages, columns)
   const view = isOnlyQuery ? searchToView(fullView) : fullView
   const findSavedView = (name: string) => listAllViews(file).find(saved => saved.name === name)
   const save = async (name: string) => {
     await bridge.call('saved.changeAnyView', { before: findSavedView(name) ?? null, after: { ...view, name } })
+    ownQueries.remember(view.query, file)
     if (openView !== undefined && !isOnlyQuery) setOpenView({ ...openView, name })
     showToast({ level: 'info', title: labels.saved(name), detail: file.path })
   }

@@ -27,7 +27,7 @@ export const texts = {
     emptyRange: 'Its range ends before it begins, so it shows no records at the moment.',
     /** For a view whose query does not run until the user confirms it. */
     waits: 'Check the query, then press Enter',
-    waitsDetail: 'Code and regular expressions in a saved view don’t run on their own.',
+    waitsDetail: 'A saved view doesn’t run code on its own, or a regular expression that someone else may have written.',
   },
 
   /** The dialog that saves a view, with a summary of what is saved. */

@@ -11,8 +11,9 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { showToast } from '../../../widgets/dialogs/toasts.ts'
 import { type ListState, listField, type ListProps } from '../reading/list-state.ts'
 import { viewFromUrlState, namesSavedView } from '../reading/url-state.ts'
-import { mustWaitForEnter, hasCode } from '../scan/search.ts'
+import { hasCode } from '../scan/search.ts'
 import type { MessagesViewProps } from '../use-messages.ts'
+import { type OwnQueries, useOwnQueries } from './own-queries.ts'
 import { texts } from './texts.ts'
 import { toViewRoute, isForAnyTopic, opensOnPage } from './view-route.ts'
 import { applyLayout, applySelection } from './view-state.ts'
@@ -29,13 +30,14 @@ export function useListState(props: MessagesViewProps) {
   // The stream takes no input, and null closes it.
   const { data, failure } = useLatest('saved.watch', list === null && namesSavedView(props.shown) ? undefined : null)
   const timeZone = useTimeZone()
+  const ownQueries = useOwnQueries()
   useLayoutEffect(() => {
     if (bindField(listField, scope).get() !== null) return
     const { shown, at } = props
     const file = data ?? (failure && { problem: failure.message })
     if (!namesSavedView(shown)) setList(viewFromUrlState(shown, at))
     else if (file === undefined) return
-    else setList(openNamedView(props, file, timeZone, findPreviousList(scope)))
+    else setList(openNamedView(props, file, { timeZone, ownQueries, previousList: findPreviousList(scope) }))
     if (hasCode(shown?.query) || hasCode(shown?.draft))
       showToast({ level: 'info', title: messageTexts.foot.codeIgnored, detail: messageTexts.foot.linkWithoutCode })
   })
@@ -54,11 +56,21 @@ function findPreviousList({ tabId, page }: TabScope): ListState | null {
 
 type SavedFile = SavedFileState | { readonly problem: string }
 
+interface OpeningOptions {
+  readonly timeZone: string
+  readonly ownQueries: OwnQueries
+  readonly previousList: ListState | null
+}
+
 /** Returns the state for the saved view that the URL names, and shows a toast for each part that cannot be applied. */
-function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: string, previousList: ListState | null): ListState {
+function openNamedView(
+  props: MessagesViewProps,
+  file: SavedFile,
+  { timeZone, ownQueries, previousList }: OpeningOptions,
+): ListState {
   const { shown: urlState, at: linkTarget } = props
   const view = findViewOrWarn(file, urlState, timeZone)
-  if (view === undefined) return viewFromUrlState(urlState, linkTarget)
+  if (view === undefined || !('views' in file)) return viewFromUrlState(urlState, linkTarget)
   const namesOnlyLayout = urlState?.view === undefined
   if (namesOnlyLayout) return applyLayout(viewFromUrlState(urlState, linkTarget), view, props)
   // A whole saved view replaces the rest of the URL's state, so none is passed here.
@@ -70,12 +82,12 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
   }
   for (const detail of view.notes) showToast({ level: 'info', title: words.misread(view.name), detail })
   if (view.isRangeEmpty) showToast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
-  // A query with code or a regular expression does not run until the user has seen it and pressed Enter.
-  if (mustWaitForEnter(view.query)) showToast({ level: 'info', title: words.waits, detail: words.waitsDetail })
+  const waitsForEnter = ownQueries.mustWait(view, file)
+  if (waitsForEnter) showToast({ level: 'info', title: words.waits, detail: words.waitsDetail })
   // A view without a topic is only a search, so it is applied on top of the tab's current state.
   const baseState =
     isForAnyTopic(view) && previousList !== null ? { ...previousList, chosenAtMs: view.clock.nowMs } : defaultState
-  return applyLayout(applySelection(baseState, view), view, props)
+  return applyLayout(applySelection(baseState, view, waitsForEnter), view, props)
 }
 
 /** Finds the view that the URL names, and shows a toast if it is missing or has warnings. */
