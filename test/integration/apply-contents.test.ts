@@ -134,20 +134,17 @@ it('seeds a file’s raw bytes only if their schema id is right, and an inline r
   const foreign = '\0\0\0\0\x63\x02A'
   const toLine = (bytes: string) => JSON.stringify({ key: 'k', valueBase64: btoa(bytes) })
   const seeds = [
-    '{topic: archive, file: raw.jsonl}',
-    '{topic: unrelated, file: a.jsonl}',
+    '{topic: archive, file: a.jsonl}',
     '{topic: raw-dlt, file: b.jsonl}',
     `{topic: raw-poison, records: [{value: "${btoa(foreign)}", valueEncoding: base64}]}`,
   ]
-  const { skipped } = await apply(['topics: [archive, unrelated, raw-dlt, raw-poison]', schemas, `seeds: [${seeds.join()}]`], {
+  const { skipped } = await apply(['topics: [archive, raw-dlt, raw-poison]', schemas, `seeds: [${seeds.join()}]`], {
     ...files,
-    'raw.jsonl': toLine(own),
     'a.jsonl': toLine(own),
     'b.jsonl': toLine(foreign),
   })
   expect(skipped).toEqual([
-    expect.stringMatching(/a\.jsonl: line 1: .* belongs to raw-value .*valueEncoding/),
-    expect.stringMatching(/b\.jsonl: line 1: .* schema ID 99, which the target’s registry does not have/),
+    expect.stringMatching(/b\.jsonl: line 1: .* schema ID 99, which the target’s registry does not have.*valueEncoding/),
   ])
   expect([await readValues('archive'), await readValues('raw-poison')]).toEqual([[own], [foreign]])
 })

@@ -433,7 +433,7 @@ describe('the schemas of a copy', () => {
       const message = `the value has schema ID ${personId}, which belongs to people-value in the target’s registry`
       expect((await copy(topic, { connection })).failure).toContain(message)
       expect(await preview(topic, { connection })).toMatchObject({
-        problem: expect.stringMatching(`${message}.*unless the records come from.*together with their schemas`),
+        problem: expect.stringMatching(`${message}.*unless the records come from.*copy without schemas`),
         rejection: { code: 'foreign-schema-id' },
         target: { exists: false },
       })

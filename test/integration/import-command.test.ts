@@ -132,19 +132,20 @@ describe('import', () => {
     ])
   })
 
-  it('rejects a schema id that belongs to an unrelated topic', async () => {
+  it('judges a schema id by its schema, whatever the file’s name', async () => {
     const registry = cluster.schemaRegistryUrl ?? ''
     const schema = JSON.stringify({ type: 'record', name: 'Person', fields: [{ name: 'name', type: 'string' }] })
     const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) }
     const { id } = (await (await fetch(`${registry}/subjects/people-value/versions`, request)).json()) as { id: number }
-    await cluster.createTopics(['invoices', 'people'])
+    await cluster.createTopics(['invoices', 'people', 'empty'])
+    await cluster.produce('invoices', [{ value: '{}' }])
     const value = Buffer.from([0, 0, 0, 0, id, 10, ...Buffer.from('INV-1')])
     const line = JSON.stringify({ partition: 0, offset: 0, keyBase64: null, valueBase64: value.toString('base64') })
     const run = (name: string, topic: string) => importText(`${name}.raw.jsonl`, line, topic, '--registry', registry)
-    expect(await run('export', 'invoices')).toEqual(failure('people-value'))
+    expect(await run('people-2026', 'invoices')).toEqual(failure('people-value'))
     expect(await run('export', 'people')).toMatchObject({ status: 0 })
-    expect(await run('people-2026', 'invoices')).toMatchObject({ status: 0 })
-    expect(await cluster.waitForRecords('invoices', 1)).toMatchObject([{ value: value.toString() }])
+    expect(await run('export', 'empty')).toMatchObject({ status: 0 })
+    expect(await cluster.waitForRecords('empty', 1)).toMatchObject([{ value: value.toString() }])
   })
 })
 

@@ -1,7 +1,9 @@
 // The MCP tools with which an AI agent can change a cluster.
 import { z } from 'zod'
+import { toFailure } from '../../base/failures.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import type { InputOf } from '../../contract/contract.ts'
+import { FailureError, type RejectionCode } from '../../contract/failure.ts'
 import { partitionerChoice } from '../../contract/partitioners.ts'
 import type { PlannedPart, ProduceProgress } from '../../contract/views/records.ts'
 import type { ClusterApi } from '../connection/cluster-api.ts'
@@ -75,7 +77,7 @@ const produce = tool({
       value: text === null ? null : { encoding: 'text' as const, text },
     }))
     const target = { topic, partition, partitioner, headers }
-    const plan = await cluster.call('records.planWrite', {
+    const planning = cluster.call('records.planWrite', {
       ...target,
       key:
         given.keyBase64 !== undefined
@@ -87,6 +89,7 @@ const produce = tool({
           : { text: given.valueBase64, isBase64: true },
       fillPlaceholders: count !== undefined,
     })
+    const plan = await planning.catch(throwWithArgumentAdvice)
     const summary = {
       encoding: { key: plan.key?.encoding ?? null, value: plan.value?.encoding ?? null },
       ...(plan.warnings.length > 0 && { warnings: plan.warnings }),
@@ -110,13 +113,28 @@ const produce = tool({
       const { last, acked } = await produceGenerated(cluster, { ...record, count, generate })
       return { about: { topic, ...last, produced: acked, ...summary }, link: { page } }
     }
-    const { latencyMs: _latencyMs, ...delivery } = await cluster.call('records.produce', record)
+    const { latencyMs: _latencyMs, partitionerNote: _note, ...delivery } = await cluster.call('records.produce', record)
     return {
       about: { ...delivery, produced: 1, ...summary },
       link: { page: [...page, 'record', String(delivery.partition), String(delivery.offset)] },
     }
   },
 })
+
+const bytesAdvice = 'To write exactly these bytes, pass them as keyBase64 or valueBase64.'
+
+const argumentAdvice: Readonly<Partial<Record<RejectionCode, string>>> = {
+  poison: bytesAdvice,
+  'format-guess': bytesAdvice,
+  'unknown-partitioner': 'Pass partition, or a partitioner such as murmur2.',
+}
+
+/** An agent cannot confirm a record, so it learns which arguments overrule a rejection. */
+function throwWithArgumentAdvice(error: unknown): never {
+  const failure = toFailure(error)
+  const advice = failure.rejection && argumentAdvice[failure.rejection.code]
+  throw advice === undefined ? error : new FailureError({ ...failure, hint: [failure.hint ?? [], advice].flat().join(' ') })
+}
 
 const describePart = (part: PlannedPart | null) =>
   part && {

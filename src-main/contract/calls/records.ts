@@ -247,6 +247,7 @@ const checkWrite = produceOneInput
   .pick({
     connection: true,
     topic: true,
+    timestampMs: true,
     partition: true,
     partitioner: true,
     key: true,

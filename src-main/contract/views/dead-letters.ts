@@ -186,7 +186,7 @@ export interface ReplayPlan {
     readonly topic: string
     readonly letters: number
     readonly problem: string
-    readonly hint: string
+    readonly hint?: string | undefined
     readonly canConfirm: boolean
   }[]
   /** A target's format, such as Avro, if some records are encoded in it. */

@@ -345,7 +345,7 @@ export type PartEncoding = Omit<NonNullable<z.output<typeof produceOneInput>['ke
 export interface WriteWarning {
   /** Set if the problem is not the format, but that the record may miss the earlier records of its key. */
   readonly missesKey?: true
-  readonly part: 'key' | 'value'
+  readonly part: 'key' | 'value' | 'timestamp'
   /** The warning, as a complete sentence. */
   readonly text: string
 }
@@ -397,6 +397,8 @@ export interface Produced {
   readonly offset: number
   readonly timestampMs: number
   readonly latencyMs: number
+  /** Names the partitioner that was chosen, if the topic's producers use several. */
+  readonly partitionerNote?: string
 }
 
 /** The acknowledged records of one partition. Other producers may have written between the two offsets. */
@@ -411,6 +413,8 @@ export interface ProducedRange {
 export interface ProduceProgress {
   /** The id of this run, to pass to `records.endProduce`. */
   readonly run: string
+  /** As in `Produced`. */
+  readonly partitionerNote?: string
   /**
    * `waiting`: all records are sent, and the open transaction waits for the user's decision. The last item is `done`, or `stopped` if
    * the run was stopped or has failed.

@@ -38,17 +38,13 @@ export async function admitRecords(target: TestTarget, request: Request): Promis
   const { check, sources } = await openCheck(target, request)
   const schemaParts = recordParts.filter(part => sources[part] !== undefined)
   const gate = await WriteGate.open(check, {
-    audience: 'script',
-    format: 'as-is',
-    ignoresFormat: schemaParts.length === 0,
-    hashesUnknownKeys: true,
-    keepsOldRecords: true,
-    configs: target.configs,
-    newTopic: target.exists ? undefined : { partitionCount: target.partitionCount, configs: null },
+    audience: 'test',
+    format: schemaParts.length === 0 ? 'as-is' : 'check',
+    topic: { partitionCount: target.partitionCount, configs: target.exists ? target.configs : null },
   })
   const admitted: AdmittedRecord[] = []
   for (const [index, record] of request.records.entries()) {
-    let candidate = toCandidate(request, record, index)
+    let candidate: CandidateRecord = { ...toCandidate(request, record, index), formats: { key: 'as-is', value: 'as-is' } }
     for (const part of schemaParts) {
       const bytes = candidate[part]
       const source = sources[part]

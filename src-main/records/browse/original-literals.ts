@@ -126,7 +126,7 @@ export class OriginalLiterals {
 export function findRoundedNumber(path: string, json: string): Original | undefined {
   let found: Original | undefined
   replaceLiterals(path, json, (literalPath, text) => {
-    if (number.test(text) && isPrintedDouble(text)) found ??= { path: literalPath, text }
+    if (isRoundedInteger(text)) found ??= { path: literalPath, text }
     return undefined
   })
   return found
@@ -157,6 +157,9 @@ function isPrintedDouble(token: string): boolean {
   if (!isLarge(token) || !Number.isFinite(double)) return false
   return [String(double), double.toPrecision(17), String(BigInt(double))].map(normalizeNumber).includes(normalizeNumber(token))
 }
+
+/** Whether an integer has exactly the 16 or 17 digits that a double prints. One with fewer, such as 1767225600123000000, is just round. */
+const isRoundedInteger = (token: string): boolean => /^-?\d{15,16}[1-9]0*$/.test(token) && isPrintedDouble(token)
 
 /** Gives equal numbers the same text. Anything else is returned as it is. */
 function normalizeNumber(token: string): string {

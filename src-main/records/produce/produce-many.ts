@@ -115,6 +115,7 @@ interface ProduceRun {
   readonly request: ProduceManyRequest
   readonly producer: CheckedProducer
   readonly counts: RunCounts
+  readonly partitionerNote: string | undefined
   send(): Promise<void>
   /** Whether the coordinator reports the transaction as aborted. False if it cannot be reached. */
   isAborted(): Promise<boolean>
@@ -156,17 +157,26 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
       ({ state }) => ['PrepareAbort', 'CompleteAbort', 'Empty'].includes(state),
       () => false,
     )
-  return { runId, request, producer, counts, isAborted, send: () => sendAll({ ...createJob(), producer, counts }) }
+  const partitionerNote = gate.findPartitionerNote(request)
+  return {
+    runId,
+    request,
+    producer,
+    counts,
+    partitionerNote,
+    isAborted,
+    send: () => sendAll({ ...createJob(), producer, counts }),
+  }
 }
 
 function reportProgress(
-  { runId, request, counts }: ProduceRun,
+  { runId, request, counts, partitionerNote }: ProduceRun,
   state: ProduceProgress['state'],
   outcome: ProduceProgress['outcome'] = null,
 ): ProduceProgress {
   // With a file, the total is unknown (null), because the file may have fewer lines than requested.
   const total = request.file === null ? (request.count ?? 1) : null
-  return counts.progress({ run: runId, state, total, outcome })
+  return { ...counts.progress({ run: runId, state, total, outcome }), ...(partitionerNote !== undefined && { partitionerNote }) }
 }
 
 /** Sends the records and ends their transaction, yielding the progress. */

@@ -2,28 +2,31 @@
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
+import { FailureError } from '../../contract/failure.ts'
 import type { Produced } from '../../contract/views/records.ts'
-import { encodeTypedRecord } from './encode-record.ts'
+import { recordParts } from '../../formats/decoders/schemas/schema-ids.ts'
+import { encodeTypedRecord, type SerializedRecord } from './encode-record.ts'
 import { CheckedProducer, type CheckedProducerProperties } from './write-check/checked-producer.ts'
 import { openTypedGate, toCandidate } from './write-check/typed-record.ts'
 import type { AdmittedRecord } from './write-check/write-gate.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 import { createRecordFactory } from './record-factory.ts'
 
+type ProduceRequest = Omit<ParsedOf<'records.produce'>, 'connection'>
+
 const timeoutMs = 15_000
 
 /** Sends one record and waits for the response. */
 export async function produceOne(
   client: KafkaClient,
-  request: Omit<ParsedOf<'records.produce'>, 'connection'>,
+  request: ProduceRequest,
   options: { readonly nowMs: () => number; readonly signal: AbortSignal; readonly check: WriteCheck },
 ): Promise<Produced> {
   const { check } = options
-  const encoders = await check.loadEncoders(request)
   const nowMs = options.nowMs()
-  const content = request.fillPlaceholders
-    ? createRecordFactory(request, encoders)(createPlaceholderValues(nowMs))
-    : encodeTypedRecord(request, encoders)
+  const content = await encodeRecord(check, request, nowMs).catch(async (error: unknown) => {
+    throw await addLatestVersionHint(error, check, request, nowMs)
+  })
   const gate = await openTypedGate(check, request)
   const record = await gate.admitOrThrow(toCandidate(content, request))
   options.signal.throwIfAborted()
@@ -34,14 +37,45 @@ export async function produceOne(
     'request.timeout.ms': timeoutMs,
     'delivery.timeout.ms': timeoutMs,
   }
+  const partitionerNote = gate.findPartitionerNote(request)
+  const note = partitionerNote === undefined ? {} : { partitionerNote }
   try {
     // By default the producer is idempotent if possible, so that a retry after a lost response does not duplicate the record.
-    return await sendWith(client, properties, record)
+    return { ...(await sendWith(client, properties, record)), ...note }
   } catch (error) {
     const isIdempotenceRejected = error instanceof KafkaClientError && idempotenceErrors.has(error.code)
     if (!isIdempotenceRejected) throw error
-    return await sendWith(client, { ...properties, 'enable.idempotence': false }, record)
+    return { ...(await sendWith(client, { ...properties, 'enable.idempotence': false }, record)), ...note }
   }
+}
+
+async function encodeRecord(check: WriteCheck, request: ProduceRequest, nowMs: number): Promise<SerializedRecord> {
+  const encoders = await check.loadEncoders(request)
+  return request.fillPlaceholders
+    ? createRecordFactory(request, encoders)(createPlaceholderValues(nowMs))
+    : encodeTypedRecord(request, encoders)
+}
+
+/** A resent record keeps the version of its schema, which lacks the fields that were added later. */
+async function addLatestVersionHint(error: unknown, check: WriteCheck, request: ProduceRequest, nowMs: number): Promise<unknown> {
+  if (!(error instanceof FailureError) || error.failure.code !== 'BAD_INPUT') return error
+  for (const part of recordParts) {
+    const typed = request[part]
+    const subject = typed?.subject ?? typed?.envelope?.subject
+    if (typed?.encoding !== 'registry' || subject === undefined) continue
+    const message = typed.message ?? typed.envelope?.message
+    const latest = { encoding: typed.encoding, text: typed.text, subject, message: message && { name: message.name } }
+    try {
+      const withLatest = { ...request, [part]: latest }
+      await encodeRecord(check, withLatest, nowMs)
+      const version = (await check.loadEncoders(withLatest)).registeredSchema(latest)?.registeredAs?.version
+      const hint = `The ${part} fits version ${version} of ${subject}. Choose that as its schema version.`
+      if (version !== undefined) return new FailureError({ ...error.failure, hint })
+    } catch {
+      // The original error says more than that of another version.
+    }
+  }
+  return error
 }
 
 /**

@@ -92,7 +92,6 @@ interface AdmissionOptions {
   readonly encodesText: boolean
   readonly isMissing: (index: number) => boolean
   readonly lacksSubject: ((name: string) => boolean) | undefined
-  readonly fileNames: readonly string[]
 }
 
 interface RejectedSeeds {
@@ -121,7 +120,7 @@ export async function admitSeeds(
   { client, registryAddress }: ApplyContext,
   topic: string,
   seeds: SeedList,
-  { encodesText, isMissing, lacksSubject, fileNames }: AdmissionOptions,
+  { encodesText, isMissing, lacksSubject }: AdmissionOptions,
 ): Promise<AdmittedSeeds | RejectedSeeds> {
   const { topicId, partitions: metadata } = await client.topic(topic)
   const ranges = await offsetRanges(
@@ -150,9 +149,7 @@ export async function admitSeeds(
     ...(lacksSubject && { lacksSubject }),
     ...(isEmpty && { readSample: async () => [] }),
   })
-  // As in an import, a file's name may tell from which topic its records come.
-  const origin = { topic: [topic, ...fileNames].join(), schemas: undefined }
-  const gate = await WriteGate.open(check, { audience: 'script', hashesUnknownKeys: true, origin })
+  const gate = await WriteGate.open(check, { audience: 'test', origin: { schemas: undefined } })
   const { partitionCount, configs } = gate
   const nextIndexes = new Int32Array(seeds.count)
   const partitions = ranges.map(

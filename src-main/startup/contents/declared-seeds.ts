@@ -67,7 +67,7 @@ export async function prepareSeeds(
       const pending = await mapConcurrently(
         [...byTopic],
         concurrentTopicsMax,
-        async ([name, { records, notes, schemaIndexes, fileNames }]) => {
+        async ([name, { records, notes, schemaIndexes }]) => {
           if (records.count === 0) report.notes.push(...notes)
           if (schemaIndexes.some(index => schemaIds[index] === undefined)) blocked.add(name)
           const isSeeded = markSeeded(records, seededIds?.get(name) ?? [])
@@ -78,7 +78,6 @@ export async function prepareSeeds(
                 encodesText: !plainTopics.has(name),
                 isMissing: it => isSeeded[it] === 0,
                 lacksSubject,
-                fileNames,
               })
           return [{ name, notes, verdict }]
         },

@@ -36,7 +36,6 @@ interface CollectedSeeds {
   readonly notes: readonly string[]
   /** The declared schema versions that encode the records. */
   readonly schemaIndexes: readonly number[]
-  readonly fileNames: readonly string[]
 }
 
 function countRecordsAtMost(seed: Seed): number {
@@ -59,8 +58,7 @@ export async function collectSeeds(
     const collector = new TopicCollector(store, encoders)
     for (const seed of topicSeeds) await collector.add(seed)
     const { notes, schemaIndexes } = collector
-    const fileNames = topicSeeds.flatMap(it => (it.kind === 'file' ? it.file.name : []))
-    byTopic.set(topic, { records: store.listFrom(first), notes, schemaIndexes: [...schemaIndexes], fileNames })
+    byTopic.set(topic, { records: store.listFrom(first), notes, schemaIndexes: [...schemaIndexes] })
   }
   return { store, byTopic }
 }

@@ -4,6 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
 import { isSameEndpoint } from '../../../broker-core/kafka/env/network.ts'
 import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
+import { FailureError } from '../../contract/failure.ts'
 import type { CopyPosition } from '../../contract/views/copy.ts'
 import { findFraming, type RecordPart, type SchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
 import { endOf, type LogRecord } from '../../formats/log-record.ts'
@@ -100,8 +101,7 @@ export class CopyGate {
       isConfirmed: request.isConfirmed,
       origin: describeOrigin(context),
       format: 'encode-with-schema' as const,
-      configs,
-      ...(!target.exists && { newTopic: { partitionCount, configs } }),
+      topic: { partitionCount, configs },
       keepsOldRecords,
       keepPartitions: request.keepPartition,
       partitioner: request.partitioner,
@@ -270,10 +270,17 @@ export class CopyGate {
       rejected.push({ reason: verdict.reason, records: 1 })
       // An outage says nothing about the record.
       if (!this.#context.request.skipsRefused || verdict.code === 'registry-unavailable')
-        rejectionError ??= verdict.toError(`at offset ${source.record.offset} of partition ${source.partition}`)
+        rejectionError ??= toCopyError(verdict, source)
     }
     return { kept, leftOut: sumLeftOut(unreadable, rejected), rejectedCount: rejected.length, rejectionError }
   }
+}
+
+function toCopyError(rejection: Rejection, { record, partition }: SourceRecord): FailureError {
+  const { failure } = rejection.toError(`at offset ${record.offset} of partition ${partition}`)
+  // A copy cannot give a record a key.
+  const hint = rejection.code === 'missing-key' ? 'Skip such records, or copy to a topic that is not compacted.' : failure.hint
+  return new FailureError({ ...failure, hint })
 }
 
 /** Says in which registry the records' schema ids have their meaning. */

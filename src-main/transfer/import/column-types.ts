@@ -191,7 +191,7 @@ class Column {
     const kind = this.guess.observe(trimmed, line, quoted && trimmed.includes(this.#options.separator) ? undefined : quoted)
     const isAccepted = kind !== 'string' && (kinds === undefined || kinds.includes(kind))
     if (!isAccepted) return cell
-    return /[,A-Z]/.test(trimmed) ? trimmed.toLowerCase().replace(',', '.') : trimmed
+    return /[,A-Z]/.test(trimmed) ? trimmed.toLowerCase().replaceAll(thousandsSeparators, '').replace(',', '.') : trimmed
   }
 
   #convertBlank(cell: CsvCell): Converted {
@@ -273,12 +273,13 @@ function parseNumber(text: string, mark: DecimalMark): string | undefined {
 }
 
 const booleanPattern = /^(?:true|false)$/i
-/** An exponent needs its sign, because `12e45` may be a hash. */
+/** An exponent needs its sign, because `12e45` may be a hash. Thousands separators are only unambiguous before a fraction. */
 const guessPatterns = [
-  /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]\d\d)?$/i,
-  /^-?(?:0|[1-9]\d*)(?:,\d+)?(?:e[+-]\d\d)?$/i,
+  /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]\d\d)?$|^-?[1-9]\d{0,2}(?:,\d{3})+\.\d+$/i,
+  /^-?(?:0|[1-9]\d*)(?:,\d+)?(?:e[+-]\d\d)?$|^-?[1-9]\d{0,2}(?:\.\d{3})+,\d+$/i,
   booleanPattern,
 ]
+const thousandsSeparators = /[.,](?=.*[.,])/g
 const literalStart = /^[-\dtf]/i
 const ambiguousFractionPattern = /^-?[1-9]\d{0,2}[.,]\d{3}$/
 

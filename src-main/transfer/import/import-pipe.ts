@@ -6,8 +6,9 @@ import { withEnvelopeHeaders, encodePart } from '../../records/produce/encode-re
 import { ProducedRanges } from '../../records/produce/produced-ranges.ts'
 import { createRecordFactory } from '../../records/produce/record-factory.ts'
 import type { EncodingChoice } from '../../records/produce/write-check/choose-encoding.ts'
+import type { PartHandling } from '../../records/produce/write-check/part-check.ts'
 import { Rejection } from '../../records/produce/write-check/rejection.ts'
-import { readBatchLimit, readTopicConfigs } from '../../records/produce/write-check/target-limits.ts'
+import { readBatchLimit } from '../../records/produce/write-check/target-limits.ts'
 import { type CandidateRecord, WriteGate } from '../../records/produce/write-check/write-gate.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { rulesOfTopic } from '../partitioner.ts'
@@ -28,12 +29,13 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
   const startMs = performance.now()
   const gates = await openGates(job)
   const completeRecord = createRecordCompleter(job, pipe)
-  const rules = await rulesOfTopic(client, topic, gates.first.placement, signal)
-  const batchBytesMax = readBatchLimit(gates.first.configs)
+  const rules = await rulesOfTopic(client, topic, gates.text.placement, signal)
+  const batchBytesMax = readBatchLimit(gates.text.configs)
   const writer = await openWriter({ client, topic, rules, batchBytesMax, ratePerSecond: pipe.ratePerSecond ?? null, signal })
   const ranges = new ProducedRanges()
   const counts = { sent: 0, notWritten: 0 }
   let reportedAtMs = startMs
+  let partitionerNote: string | undefined
   const report = (end?: { readonly done: boolean }) => {
     reportedAtMs = performance.now()
     const { records, line } = writer
@@ -48,13 +50,16 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
       scanned: counts.sent,
       ranges: ranges.list(),
       done: end?.done === true,
+      ...(partitionerNote !== undefined && { notes: [partitionerNote] }),
       ...(end && { unconfirmed: counts.sent - counts.notWritten - records }),
     })
   }
 
   function* admit(read: PipedRecord): Steps<TransferredRecord> {
-    const gate = yield* waitFor(gates.find(read))
-    const result = gate.admit(yield* completeRecord(read))
+    const gate = read.hasRawBytes ? gates.raw : gates.text
+    const candidate = yield* completeRecord(read)
+    partitionerNote ??= gate.findPartitionerNote(candidate)
+    const result = gate.admit(candidate)
     const verdict = result instanceof Promise ? yield* waitFor(result) : result
     if (verdict instanceof Rejection) throw verdict.toError(`in line ${read.line}`)
     return { record: verdict, line: read.line }
@@ -66,8 +71,9 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
     const reading = { ...(request.reading ?? emptyParseOptions), timeZone: request.reading?.timeZone ?? job.timeZone ?? 'UTC' }
     // A record that waits for its turn would have an old time in its key or headers.
     const lengthMax = pipe.ratePerSecond === undefined ? undefined : 1
+    const options = { ...pipe, reading, encode: request.encode }
     try {
-      yield* collectBatches(readPipedRecords(input, { ...pipe, reading }), read => runSteps(admit(read)), lengthMax)
+      yield* collectBatches(readPipedRecords(input, options), read => runSteps(admit(read)), lengthMax)
     } catch (error) {
       inputError = { error }
     }
@@ -97,34 +103,20 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
   }
 }
 
-const cachedGatesMax = 1_000
-
-/** The checks of a record depend on the topic that it comes from, and on whether its line has text or raw bytes. */
-async function openGates({ client, check, request }: ImportJob) {
-  const configs = await readTopicConfigs(client, request.topic)
-  const open = (sourceTopic: string, hasRawBytes: boolean) =>
+/** The checks of a record depend on whether its line has text or raw bytes. */
+async function openGates({ check, request }: ImportJob): Promise<Record<'text' | 'raw', WriteGate>> {
+  const open = (format: PartHandling, first?: WriteGate) =>
     WriteGate.open(check, {
       audience: 'user',
-      format: request.encode === false ? 'as-is' : hasRawBytes ? 'encode-with-schema' : 'encode',
-      origin: { topic: sourceTopic || 'standard input', schemas: undefined },
-      configs,
+      format: request.encode === false ? 'as-is' : format,
+      origin: { schemas: undefined },
+      topic: first,
       partitioner: request.partitioner,
       // Only a sample of the source could show that its partitions suit the target.
       keepPartitions: request.keepPartition === true,
     })
-  const textGates = new Map<string, Promise<WriteGate>>()
-  const rawGates = new Map<string, Promise<WriteGate>>()
-  return {
-    first: await open('', false),
-    find({ position, hasRawBytes }: PipedRecord): Promise<WriteGate> {
-      const gatesByTopic = hasRawBytes ? rawGates : textGates
-      const topic = position?.topic ?? ''
-      if (gatesByTopic.size === cachedGatesMax) gatesByTopic.clear()
-      const gate = gatesByTopic.get(topic) ?? open(topic, hasRawBytes)
-      gatesByTopic.set(topic, gate)
-      return gate
-    },
-  }
+  const text = await open('encode')
+  return { text, raw: await open('encode-with-schema', text) }
 }
 
 /** Returns a function that adds the request's key, headers, partition and schema to each record. */

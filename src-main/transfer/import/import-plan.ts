@@ -1,5 +1,4 @@
 // What an import and its preview share: the survey of the file, and the gate that each of its records has to pass.
-import { basename } from 'node:path'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { collectBatches } from '../../base/batches.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -78,8 +77,7 @@ export class ImportPlan {
           : hasRawBytes
             ? 'encode-with-schema'
             : 'encode',
-      // An export of one topic names that only in its file name, as in `orders-2026-11-20-1403.raw.jsonl`.
-      origin: { topic: survey.sourceTopic ?? basename(path), schemas: undefined },
+      origin: { schemas: undefined },
       keepsOldRecords,
       source: request.encode === false ? survey.source : await restoreSourceKeys(survey.source, check.encoders.key),
       partitioner: request.partitioner,

@@ -30,12 +30,14 @@ interface PipeOptions {
   readonly format?: 'jsonl' | 'text' | undefined
   readonly isFile?: boolean | undefined
   readonly reading: ImportParseOptions
+  /** False takes every number as it is. */
+  readonly encode?: boolean | undefined
 }
 
 /** Yields each record as soon as it is complete. Throws BAD_INPUT that names the line. */
 export async function* readPipedRecords(input: InputPipe, options: PipeOptions): Batches<PipedRecord> {
   const format = options.format ?? (await detectFormat(input))
-  const rejectRounded = createRoundingCheck()
+  const rejectRounded = options.encode === false ? () => undefined : createRoundingCheck()
   if (format === 'jsonl') {
     const parse = createLineParser(options.reading, rejectRounded)
     return yield* mapBatches(readJsonValues(input), value => {
@@ -107,7 +109,7 @@ function createRoundingCheck(): RoundingCheck {
     if (rounded === undefined) return
     throw badInput(
       `line ${line}: ${rounded.path || 'the value'} is ${rounded.text}, which may have been rounded by a tool such as jq`,
-      `To edit records, print them with browse --editable, and keep “decodedAs” in each line. ${exactAdvice}`,
+      `${exactAdvice} For a topic without a schema, --no-encode also accepts it. To edit records, print them with browse --editable, and keep “decodedAs” in each line.`,
     )
   }
 }

@@ -39,8 +39,6 @@ export interface FileSurvey {
   readonly isReordered: boolean
   /** Undefined if the file names no topics, or certainly only one. */
   readonly topics: SourceTopicChoice | undefined
-  /** The topic that all selected records come from, if the file says so. */
-  readonly sourceTopic: string | undefined
   readonly source: {
     readonly records: readonly SampledRecord[]
     readonly highestPartition: number
@@ -88,14 +86,12 @@ async function surveySelection(request: SurveyRequest, options: SurveyOptions): 
   const topicCounts = sourceTopics?.list() ?? []
   const areAllListed = isWhole && sourceTopics?.hasUnlisted !== true
   const mayHaveSeveral = topicCounts.length > (areAllListed ? 1 : 0)
-  const onlyTopic = topicCounts.length === 1 ? topicCounts[0]?.topic : undefined
   return {
     file,
     isReordered,
     topics: mayHaveSeveral
       ? { counts: topicCounts, isWhole: areAllListed, ...(selected !== undefined && { selected }) }
       : undefined,
-    sourceTopic: (selected ?? onlyTopic) || undefined,
     source: { records: sample.records, highestPartition: sample.highestPartition },
     findProblem: async () => (result ?? (await readFile())).problem,
   }

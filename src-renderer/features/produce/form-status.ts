@@ -2,7 +2,7 @@
 // - The form's own checks, for example for a JSON field whose type differs from that in other records.
 // - The *write check* in the main process, which compares the record with the topic's usual format.
 import type { Failure } from '../../../src-main/contract/failure.ts'
-import type { UsualTypes, WriteVerdict } from '../../../src-main/contract/views/records.ts'
+import type { UsualTypes, WriteVerdict, WriteWarning } from '../../../src-main/contract/views/records.ts'
 import { describeFailure } from '../../../src-main/shared/wording/failure-text.ts'
 import { isTemplate, type ProduceForm } from './produce-form.ts'
 import { withText } from './fields/part-field.ts'
@@ -58,11 +58,15 @@ export function addWriteWarnings(status: FormStatus, form: ProduceForm, verdict:
   // Sending confirms all warnings, so all must be visible.
   if (status.tone === 'warn') return { ...status, note: [status.note, ...warningTexts].join(' '), fix, hasWarning }
   if (firstWarning !== undefined) {
-    const headline = firstWarning.missesKey ? texts.warnings.missesKey : texts.warnings.misfit(firstWarning.part)
-    return { tone: 'warn', ...headline, note: warningTexts.join(' '), fix, hasWarning }
+    return { tone: 'warn', ...chooseHeadline(firstWarning), note: warningTexts.join(' '), fix, hasWarning }
   }
   const notes = [verdict?.encodedAs && words.encodedAs(verdict.encodedAs), verdict?.schemaNote].filter(it => it !== undefined)
   return { ...status, note: notes.length > 0 ? notes.join(' ') : status.note, fix, hasWarning }
+}
+
+function chooseHeadline({ part, missesKey }: WriteWarning): { readonly main: string; readonly rest: string } {
+  if (part === 'timestamp') return texts.warnings.expired
+  return missesKey ? texts.warnings.missesKey : texts.warnings.misfit(part)
 }
 
 /** Shows why the record in the form was not sent, until the user changes it. */

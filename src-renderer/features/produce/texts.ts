@@ -128,6 +128,7 @@ export const texts = {
   /** A warning has a headline in two parts, `main` and `rest`, and optionally a `note` below it. */
   warnings: {
     misfit: (part: string) => ({ main: `The ${part} may not fit this topic.`, rest: 'Its consumers may fail.' }),
+    expired: { main: 'This record may be deleted at once.', rest: '' },
     missesKey: { main: 'This record may miss its key’s earlier records.', rest: '' },
     headerName: {
       main: 'A header name is not valid UTF-8.',

@@ -5,7 +5,7 @@ import { emptyParseOptions } from '../../../src-main/transfer/import/open-record
 import { readPipedRecords } from '../../../src-main/transfer/import/pipe-reader.ts'
 
 /** Feeds the text byte by byte, and returns `key=value` for each record, followed by the error if there is one. */
-async function read(text: string | Buffer, isFile = false): Promise<string[]> {
+async function read(text: string | Buffer, isFile = false, encode = true): Promise<string[]> {
   const input = new InputPipe()
   const feed = async () => {
     for (const byte of Buffer.from(text)) await input.write(Buffer.of(byte))
@@ -14,7 +14,7 @@ async function read(text: string | Buffer, isFile = false): Promise<string[]> {
   feed().catch(() => undefined)
   const results: string[] = []
   try {
-    for await (const { record } of flattenBatches(readPipedRecords(input, { reading: emptyParseOptions, isFile })))
+    for await (const { record } of flattenBatches(readPipedRecords(input, { reading: emptyParseOptions, isFile, encode })))
       results.push([record.key, record.value].map(it => it && Buffer.from(it).toString()).join('='))
   } catch (error) {
     results.push((error as Error).message)
@@ -46,7 +46,9 @@ it.each([
   ['a rounded id in a value', '{"id":9007199254740992}\n', [error('.id is 9007199254740992')]],
   ['a rounded id in a record', '{"value":{"id":9007199254740992}}\n', [error('.value.id is 9007199254740992')]],
   ['a rounded key', '{"key":9007199254740992,"value":1}\n', [error('.key is')]],
-  ['a rounded header', '{"value":1,"headers":{"id":1e+17}}\n', [error('.headers.id is')]],
+  ['round numbers', '[1767225600123000000,6.022e23,1e+17]\n', ['=1767225600123000000', '=6.022e23', '=1e+17']],
+  ['a time in nanoseconds', '{"ns":1767225600123000000}\n', ['={"ns":1767225600123000000}']],
+  ['a rounded header', '{"value":1,"headers":{"id":9007199254740992}}\n', [error('.headers.id is')]],
   ['a rounded payload', '{"key":"a","payload":[9007199254740992]}\n', [error('.payload[] is')]],
   ['a rounded number on its own', '1\n9007199254740992\n', ['=1', error('line 2: the value is')]],
   ['a round id before an exact one', '{"a":1e+17,"b":9007199254740993}\n', ['={"a":1e+17,"b":9007199254740993}']],
@@ -55,6 +57,10 @@ it.each([
   ['invalid bytes', Buffer.from('a\n\xff\n', 'latin1'), ['=a', error('line 2 is not valid UTF-8')]],
 ])('reads %s', async (_name, text, expected) => {
   expect(await read(text)).toEqual(expected)
+})
+
+it('accepts a number that looks rounded if nothing is to be encoded', async () => {
+  expect(await read('{"id":9007199254740992}\n', false, false)).toEqual(['={"id":9007199254740992}'])
 })
 
 it('accepts a last line without a line end from a file', async () => {

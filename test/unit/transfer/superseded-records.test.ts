@@ -62,7 +62,7 @@ async function openTarget() {
   const cluster = await scriptedCluster(1)
   const client = cluster.client()
   onTestFinished(() => client.close())
-  const gate = await WriteGate.open(await openEmptyCheck(createMetadataClient(2), topic), { audience: 'script', configs: null })
+  const gate = await WriteGate.open(await openEmptyCheck(createMetadataClient(2), topic), { audience: 'script' })
   async function* listWrites(replays: readonly Replay[]): AsyncGenerator<PlannedWrite> {
     for (const { index, origin, partition, key, failedValue, replayedValue } of replays) {
       const record = await gate.admitOrThrow({ partition, key: toBytes(key), value: toBytes(replayedValue), headers: [] })

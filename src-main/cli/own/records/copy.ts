@@ -105,7 +105,8 @@ const rejectionHints: Readonly<Partial<Record<RejectionCode, string>>> = {
   retention: newTimesHint,
   timestamp: newTimesHint,
   'no-such-partition': 'Without --keep-partitions, the records are partitioned by key.',
-  'unknown-partitioner': '--keep-partitions or --partitioner chooses the partitions.',
+  'unknown-partitioner':
+    '--partitioner murmur2 hashes keys as Java does; --keep-partitions works if the target has all of the source’s partitions.',
 }
 
 const listOptionHints = ({ reason, rejection }: Pick<Failure, 'reason' | 'rejection'>): readonly string[] =>

@@ -128,7 +128,8 @@ const flagAdvice: Readonly<Partial<Record<RejectionCode, string>>> = {
   'missing-key': 'Choose the key with --key-field, or add --skip-refused to leave such records out.',
   'too-large': skipAdvice,
   'no-such-partition': 'Without --keep-partitions and --partition-field, the records are partitioned by key.',
-  'unknown-partitioner': 'Choose the partitions with --keep-partitions or --partitioner.',
+  'unknown-partitioner':
+    'Add --partitioner murmur2 to hash keys as Java does, or --keep-partitions if the topic has all of the file’s partitions.',
 }
 
 /** Adds the flags that resolve a failure from before the first record. */
@@ -166,7 +167,7 @@ async function explainRejection(context: OpenImport, failure: Failure): Promise<
   return reject(
     context,
     `${message}.`,
-    [hint ?? [], listRegistryAdvice(failure, cluster), (rejection && flagAdvice[rejection.code]) ?? []].flat(),
+    [listRegistryAdvice(failure, cluster), hint ?? [], (rejection && flagAdvice[rejection.code]) ?? []].flat(),
   )
 }
 

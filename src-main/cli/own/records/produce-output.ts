@@ -13,6 +13,8 @@ export interface ProduceResult {
   readonly unconfirmed: number | null
   /** For standard input that was not produced to its end: every line before this one was written. */
   readonly nextLine?: number
+  /** Names the partitioner that was chosen, if the topic's producers use several. */
+  readonly partitionerNote?: string | undefined
 }
 
 const listedPartitionsMax = 20
@@ -46,6 +48,7 @@ export function describeIncomplete({ records, unconfirmed, nextLine }: ProduceRe
 }
 
 const asIsAdvice = 'Add --no-encode to write it as it is, which consumers may not be able to read.'
+const timeAdvice = 'A record gets the current time without --keep-times and a “timestamp” in its line.'
 
 const flagAdvice: Readonly<Partial<Record<RejectionCode, string>>> = {
   poison: asIsAdvice,
@@ -53,7 +56,10 @@ const flagAdvice: Readonly<Partial<Record<RejectionCode, string>>> = {
   'foreign-schema-id': asIsAdvice,
   'line-schema': 'Add --subject to encode with the latest version of a subject.',
   'missing-key': 'Set the key with --key.',
-  'unknown-partitioner': 'Add --partition, --partitioner or, for piped records, --keep-partitions.',
+  retention: timeAdvice,
+  timestamp: timeAdvice,
+  'no-such-partition': 'The key decides without --partition, --keep-partitions and a “partition” in the line.',
+  'unknown-partitioner': 'Add --partitioner murmur2 to hash the key as Java does, or name its partition with --partition.',
 }
 
 export const createTopicAdvice = 'Create it first, for example with brokerbench topics --create.'
@@ -69,5 +75,5 @@ export function listAdvice(failure: Failure, cluster: CommandApi): string[] {
   if (invalidBytes !== undefined) return ['Convert the input to UTF-8, for example with iconv.']
   if (reason === 'AMBIGUOUS_FILE') return ['Correct the line, or add --whole-value if each JSON object is a value.']
   if (kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return [createTopicAdvice]
-  return [hint ?? [], listRegistryAdvice(failure, cluster), (rejection && flagAdvice[rejection.code]) ?? []].flat()
+  return [listRegistryAdvice(failure, cluster), hint ?? [], (rejection && flagAdvice[rejection.code]) ?? []].flat()
 }

@@ -36,7 +36,7 @@ export const produce = defineCommand({
       (error: unknown) => ({ isDone: false, error }),
     )
     if (given.json) await io.write(`${JSON.stringify(result)}\n`)
-    else if (result.records > 0) await io.write(`${describeProduced(result)}\n`)
+    else if (result.records > 0) await io.write(`${[describeProduced(result), result.partitionerNote ?? []].flat().join('\n')}\n`)
     if (!outcome.isDone) throw explainEnd(outcome.error, result, cluster)
     // Otherwise a failure earlier in the pipeline would end with status 0.
     if (result.records === 0) throw new CommandFailure('Nothing was produced: standard input has no records.')
@@ -80,8 +80,17 @@ async function produceArguments(job: ProduceJob): Promise<boolean> {
   try {
     // Ctrl+C waits for the response, because a cancelled request may still be written.
     const { signal } = new AbortController()
-    const { partition, offset } = await cluster.call('records.produce', { ...record, fillPlaceholders: true }, { signal })
-    onResult({ records: 1, partitions: [{ partition, records: 1, firstOffset: offset, lastOffset: offset }], unconfirmed: 0 })
+    const { partition, offset, partitionerNote } = await cluster.call(
+      'records.produce',
+      { ...record, fillPlaceholders: true },
+      { signal },
+    )
+    onResult({
+      records: 1,
+      partitions: [{ partition, records: 1, firstOffset: offset, lastOffset: offset }],
+      unconfirmed: 0,
+      partitionerNote,
+    })
     return true
   } catch (error) {
     const { code, rejection } = toFailure(error)
@@ -117,8 +126,13 @@ async function produceMany({ given, io, cluster, onResult }: ProduceJob, record:
   let last: ProduceProgress | undefined
   const onItem = (progress: ProduceProgress) => {
     last = progress
-    const { acked, sent, ranges } = progress
-    onResult({ records: acked, partitions: ranges ?? [], unconfirmed: ranges === undefined ? null : sent - acked })
+    const { acked, sent, ranges, partitionerNote } = progress
+    onResult({
+      records: acked,
+      partitions: ranges ?? [],
+      unconfirmed: ranges === undefined ? null : sent - acked,
+      partitionerNote,
+    })
   }
   const request = { ...record, count: given.count ?? 1, ratePerSecond: given.rate ?? null }
   await runStoppable(
@@ -156,8 +170,8 @@ async function produceInput(job: ProduceJob): Promise<boolean> {
       const onItem = (progress: TransferProgress) => {
         if (last === undefined) feedInput(job, run, signal).catch((error: unknown) => feedFailed.abort(error))
         last = progress
-        const { records, ranges = [], unconfirmed = null, line = 1, done } = progress
-        onResult({ records, partitions: ranges, unconfirmed, ...(!done && { nextLine: line }) })
+        const { records, ranges = [], unconfirmed = null, line = 1, done, notes } = progress
+        onResult({ records, partitions: ranges, unconfirmed, partitionerNote: notes?.[0], ...(!done && { nextLine: line }) })
       }
       await cluster.run('transfer.import', request, { signal, onItem })
     },

@@ -4,11 +4,11 @@ import { runSteps } from '../../../base/steps.ts'
 import { registryClient, orFailure } from '../../../connections/registry/client.ts'
 import { fetchSubjectNames } from '../../../connections/registry/paged-list.ts'
 import type { ParsedOf } from '../../../contract/contract.ts'
-import { FailureError } from '../../../contract/failure.ts'
 import type { RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
 import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import type { LoadedEncoding } from './encoding-loader.ts'
+import { Rejection } from './rejection.ts'
 import type { TopicEncoder } from './topic-encoder.ts'
 import type { TopicUsage } from './topic-usage.ts'
 
@@ -77,30 +77,37 @@ export function describeSchema({ schema, registeredAs }: RegisteredSchema): stri
   return `${name} is: ${schema.slice(0, schemaCharactersMax)}${schema.length > schemaCharactersMax ? '…' : ''}`
 }
 
-/** `hasBinaryFormat`: the records have a recognized format, such as integers, whose leading zeros only resemble a schema id. */
-async function rejectUnavailableSchema({ part, usage }: TopicPart, hasBinaryFormat: boolean): Promise<void> {
-  const { mostFrequent, expected, isMostlyText } = await usage.describe(part)
-  const hasSchemaIds =
-    mostFrequent?.hasUnavailableSchema === true ||
-    expected.kind === 'framed' ||
-    (expected.kind === 'partly-framed' && !isMostlyText) ||
-    (!hasBinaryFormat && (await usage.listRecentFramings(part)).usesRegistry)
-  const { name, problem } = await usage.findSubject(part)
-  if (hasSchemaIds && usage.target.registry === null)
-    throw badInput(
-      `the topic’s ${part}s have schema ids, but the connection has no schema registry`,
-      'Add one in the connection settings.',
-    )
-  if (hasSchemaIds)
-    throw registryFailure(
-      `the topic’s ${part}s have schema ids, but their schema is unavailable: ${problem ?? 'it was not found'}`,
-    )
-  if (problem !== undefined && !(await usage.describe('value')).hasEstablishedFormat)
-    throw registryFailure(`cannot check whether the topic has the subject ${name}: ${problem}`)
+/**
+ * For a topic in which no schema can encode text: rejects text if the records have schema ids. With `hasBinaryFormat`, they have a
+ * recognized format, such as integers, whose leading zeros only resemble an id.
+ */
+export async function findMissingSchema(
+  usage: TopicUsage,
+  part: 'key' | 'value',
+  hasBinaryFormat: boolean,
+): Promise<Rejection | undefined> {
+  const { mostFrequent, expected } = await usage.describe(part)
+  const isFramed = mostFrequent?.hasUnavailableSchema === true || expected.kind === 'framed'
+  if (!isFramed && (hasBinaryFormat || !(await usage.listRecentFramings(part)).usesRegistry)) return undefined
+  const finding = `the topic’s ${part}s have schema ids`
+  if (usage.target.registry === null) {
+    const hint = 'Add one in the connection settings.'
+    return new Rejection('poison', `${finding}, but the connection has no schema registry`, { part, hint })
+  }
+  const reason = `${finding}, but their schema is unavailable`
+  const { problem } = await usage.findSubject(part)
+  return problem === undefined
+    ? new Rejection('poison', reason, { part, hint: 'Check that the connection has the right schema registry.' })
+    : new Rejection('registry-unavailable', reason, { part, problem: `${reason}: ${problem}` })
 }
 
-const registryFailure = (message: string) =>
-  new FailureError({ code: 'UNREACHABLE', message, hint: 'Check the schema registry and your permissions in it.' })
+async function rejectUnavailableSchema({ part, usage }: TopicPart, hasBinaryFormat: boolean): Promise<void> {
+  const missingSchema = await findMissingSchema(usage, part, hasBinaryFormat)
+  if (missingSchema !== undefined) throw missingSchema.toError()
+  const { name, problem } = await usage.findSubject(part)
+  if (problem !== undefined && !(await usage.describe('value')).hasEstablishedFormat)
+    throw new Rejection('registry-unavailable', `cannot check whether the topic has the subject ${name}: ${problem}`).toError()
+}
 
 async function choosePlain({ part, usage }: TopicPart): Promise<EncodingChoice> {
   const { registry, topic } = usage.target

@@ -23,7 +23,7 @@ import { toPoison } from '../../../formats/decoders/topic-format/poison-check.ts
 import { isDominant } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { describePart, type PartFormat, type WrittenBytes } from './part-format.ts'
 import type { SubjectOfPart } from './subject-lookup.ts'
-import type { PartUsage } from './topic-usage.ts'
+import type { PartUsage, RecordOrigin } from './topic-usage.ts'
 
 /** What is known about the keys or the values of a topic, and how to read those that are about to be written. */
 export interface MismatchContext {
@@ -36,7 +36,7 @@ export interface MismatchContext {
   /** True if the records are copied from another topic, and their schemas will be registered anew for this one. */
   readonly getsNewSchemaIds: boolean
   /** Where `decoding` finds the schemas of the new records. If they are copied, `topic` is the one that they come from. */
-  readonly source: SchemaSources & { readonly topic: string }
+  readonly source: SchemaSources & RecordOrigin
 }
 
 /** Says why a key or value does not fit the topic, completing "the value…". Undefined if it fits. */

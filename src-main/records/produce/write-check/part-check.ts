@@ -5,9 +5,11 @@ import { FailureError } from '../../../contract/failure.ts'
 import type { PartEncoding } from '../../../contract/views/records.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
+import type { RecordPart } from '../../../formats/decoders/schemas/schema-ids.ts'
 import { isSchema } from '../../../formats/decoders/schemas/schemas.ts'
 import { isDominant } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { type SerializedRecord, withEnvelopeHeaders } from '../encode-record.ts'
+import { findMissingSchema } from './choose-encoding.ts'
 import type { EncodedText } from './encoding-loader.ts'
 import { findTopicMismatch, findUuidMismatch, type MismatchContext } from './find-mismatch.ts'
 import { toWrittenBytes, type WrittenBytes } from './part-format.ts'
@@ -16,8 +18,6 @@ import { checkSchemaId, type WriteOrigin } from './schema-id-check.ts'
 import { isText, type TextRecord, type TopicEncoder } from './topic-encoder.ts'
 import { findUsedFraming, type RecordOrigin, type TopicUsage } from './topic-usage.ts'
 import type { WriteCheck } from './write-check.ts'
-
-type Part = 'key' | 'value'
 
 /**
  * - `encode` encodes text in the topic's format.
@@ -32,16 +32,17 @@ interface PartCheckOptions {
   readonly origin: WriteOrigin | undefined
 }
 
-/** How the records that are about to be written are decoded. `context` and `ids` differ from the target's for a copy with schemas. */
+/** How the records that are about to be written are decoded. `context` differs from the target's for a copy with schemas. */
 interface Reading {
   readonly context: MismatchContext
-  readonly ids: RecordOrigin
   /** The envelopes that have passed the full check, for whose further parts it is enough that they match their schema. */
   readonly acceptedEnvelopes: Map<string, { readonly hasUuids: boolean }>
 }
 
 interface PartFacts {
   readonly hasSchema: boolean
+  /** Whether text is guessed to be wrong, because the topic's records are binary. */
+  readonly rejectsText: boolean
   /** What text can be encoded with. A format without a schema, such as int64 or CBOR, must be established by the records. */
   readonly encoding: 'schema' | 'schemaless' | undefined
   /** Set if the topic's records have schema ids, but text cannot be encoded because their schema is unavailable. */
@@ -50,10 +51,14 @@ interface PartFacts {
 
 const acceptedEnvelopesMax = 1_000
 
-const hasEnvelope = ({ envelopes }: TextRecord, part: Part): boolean =>
+const hasEnvelope = ({ envelopes }: TextRecord, part: RecordPart): boolean =>
   envelopes?.[part] !== undefined || envelopes?.alternatives?.[part] !== undefined
 
-export const withEncodedPart = (record: SerializedRecord, part: Part, { bytes, encoders }: EncodedText): SerializedRecord => ({
+export const withEncodedPart = (
+  record: SerializedRecord,
+  part: RecordPart,
+  { bytes, encoders }: EncodedText,
+): SerializedRecord => ({
   key: part === 'key' ? bytes : record.key,
   value: part === 'value' ? bytes : record.value,
   headers: withEnvelopeHeaders(record.headers, encoders),
@@ -61,16 +66,14 @@ export const withEncodedPart = (record: SerializedRecord, part: Part, { bytes, e
 
 export class PartCheck {
   readonly hasSchema: boolean
-  readonly #encoding: PartFacts['encoding']
-  readonly #part: Part
+  readonly #facts: PartFacts
+  readonly #part: RecordPart
   readonly #usage: TopicUsage
   readonly #encoder: TopicEncoder
   readonly #options: PartCheckOptions
-  readonly #missingSchema: Rejection | undefined
   readonly #readings: Readonly<Record<'given' | 'encoded', Reading>>
   /** The encodings whose output has passed the full check. Further parts that their encoders vouch for need not be decoded again. */
   readonly #acceptedEncodings = new WeakSet<PartEncoding>()
-  #isBinaryTopic: boolean | undefined
 
   private constructor(check: WriteCheck, options: PartCheckOptions, facts: PartFacts, given: Reading, encoded: Reading) {
     this.#part = given.context.part
@@ -78,12 +81,11 @@ export class PartCheck {
     this.#encoder = check.encoders[this.#part]
     this.#options = options
     this.#readings = { given, encoded }
-    this.#missingSchema = facts.missingSchema
     this.hasSchema = facts.hasSchema
-    this.#encoding = facts.encoding
+    this.#facts = facts
   }
 
-  static async open(check: WriteCheck, part: Part, options: PartCheckOptions): Promise<PartCheck> {
+  static async open(check: WriteCheck, part: RecordPart, options: PartCheckOptions): Promise<PartCheck> {
     const { usage } = check
     const { origin } = options
     const known = { part, subject: await usage.findSubject(part), usage: await usage.describe(part) }
@@ -91,20 +93,20 @@ export class PartCheck {
       context: {
         ...known,
         decoding,
-        source: foreign ?? { ...usage.schemas, topic: usage.target.topic },
+        source: foreign ?? { ...usage.schemas, ...usage.origin },
         getsNewSchemaIds: foreign !== undefined,
       },
-      ids: foreign ?? usage.origin,
       acceptedEnvelopes: new Map(),
     })
     const own = createReading(await usage.openDecoding())
     const foreign = origin?.translatesIds === true && { topic: origin.topic ?? usage.target.topic, schemas: origin.schemas }
     const given = foreign ? createReading(await usage.openForeignDecoding(foreign), foreign) : own
-    return new PartCheck(check, options, await findFacts(check, own.context), given, own)
+    return new PartCheck(check, options, await findFacts(check, own.context, options), given, own)
   }
 
   encodesText(handling: PartHandling): boolean {
-    return handling === 'encode' ? this.#encoding !== undefined : handling === 'encode-with-schema' && this.#encoding === 'schema'
+    const { encoding } = this.#facts
+    return handling === 'encode' ? encoding !== undefined : handling === 'encode-with-schema' && encoding === 'schema'
   }
 
   /** False if `check` would certainly accept the part as it is, which saves most records of plain topics from being decoded. */
@@ -115,21 +117,33 @@ export class PartCheck {
     return bytes[0] === 0 || hasEnvelope(record, this.#part) || (this.#options.origin !== undefined && record.headers.length > 0)
   }
 
-  /** Returns undefined if the part is right as it is. */
+  /** Returns undefined if the part is right as it is. The first rule that applies decides. */
   *check(record: TextRecord, handling: PartHandling): Steps<EncodedText | Rejection | undefined> {
-    const part = this.#part
+    const { missingSchema } = this.#facts
     const written = toWrittenBytes(record)
-    const namesSchema = hasEnvelope(record, part)
-    const hasHeader = hasEnvelopeHeader(part, written.headers)
-    const isPlainText = () => !namesSchema && !hasHeader && isText(record[part])
-    if (this.#missingSchema !== undefined && isPlainText()) return this.#missingSchema
-    if (!namesSchema && !this.encodesText(handling)) {
-      const rejection = yield* this.#checkGiven(written)
-      if (rejection !== undefined || handling !== 'encode' || !this.#hasBinaryRecords() || !isPlainText()) return rejection
-      return this.#rejectMismatch(false, `the ${part} is plain text, but the topic’s recent ${part}s are binary data`)
-    }
-    // A serializer that names the schema in a header may have written this text.
-    if (!namesSchema && hasHeader && (yield* this.#checkGiven(written)) === undefined) return undefined
+    if (hasEnvelope(record, this.#part)) return yield* this.#encode(record, written)
+    if (missingSchema !== undefined && this.#isPlainText(written)) return missingSchema
+    if (!this.encodesText(handling)) return (yield* this.#checkGiven(written)) ?? this.#rejectTextAmongBinary(written, handling)
+    if (yield* this.#isAlreadySerialized(written)) return undefined
+    return yield* this.#encode(record, written)
+  }
+
+  #isPlainText(record: WrittenBytes): boolean {
+    return !hasEnvelopeHeader(this.#part, record.headers) && isText(record[this.#part])
+  }
+
+  #rejectTextAmongBinary(record: WrittenBytes, handling: PartHandling): Rejection | undefined {
+    const part = this.#part
+    if (handling !== 'encode' || !this.#facts.rejectsText || !this.#isPlainText(record)) return undefined
+    return this.#rejectMismatch(false, `the ${part} is plain text, but the topic’s recent ${part}s are binary data`)
+  }
+
+  /** A serializer that names the schema in a header may have written what looks like text. */
+  *#isAlreadySerialized(record: WrittenBytes): Steps<boolean> {
+    return hasEnvelopeHeader(this.#part, record.headers) && (yield* this.#checkGiven(record)) === undefined
+  }
+
+  *#encode(record: TextRecord, written: WrittenBytes): Steps<EncodedText | Rejection | undefined> {
     let encoded: EncodedText | undefined
     try {
       encoded = yield* this.#encoder.encodePart(record)
@@ -138,8 +152,8 @@ export class PartCheck {
       // A format that is certain enough to encode the other records is no guess. Otherwise one write could mix numbers and text.
       return this.#rejectUnencodable(error)
     }
-    if (encoded === undefined) return yield* this.#checkGiven(written, record.envelopes?.alternatives?.[part]?.envelope)
-    const encodedRecord = toWrittenBytes(withEncodedPart(record, part, encoded))
+    if (encoded === undefined) return yield* this.#checkGiven(written)
+    const encodedRecord = toWrittenBytes(withEncodedPart(record, this.#part, encoded))
     if (this.#acceptedEncodings.has(encoded.encoding) && this.#isReadable(encoded, encodedRecord)) return encoded
     const rejection = yield* this.#findMismatch(encodedRecord, this.#readings.encoded)
     if (rejection === undefined && this.#isReadable(encoded, encodedRecord) && this.#namesOwnSchema(encoded, encodedRecord))
@@ -155,9 +169,9 @@ export class PartCheck {
 
   /** Whether the envelope that the encoder writes leads consumers to the encoder's schema, and is in the topic's usual format. */
   #namesOwnSchema({ bytes, schema, encoders }: EncodedText, record: WrittenBytes): boolean {
-    const { context, ids } = this.#readings.encoded
-    const framing = encoders.get(this.#part)?.headers && findUsedFraming(ids, this.#part, record)
-    const named = framing && ids.schemas?.get(framing.schema)
+    const { context } = this.#readings.encoded
+    const framing = encoders.get(this.#part)?.headers && findUsedFraming(context.source, this.#part, record)
+    const named = framing && context.source.schemas?.get(framing.schema)
     const isSameSchema = isSchema(named) && named.rival === undefined && named.schema === schema?.schema
     return isSameSchema && context.decoding.checkFormat(this.#part, bytes, record) === undefined
   }
@@ -170,17 +184,14 @@ export class PartCheck {
     // The encoder's messages begin with the name of the field.
     const problem = message.startsWith(part) ? `the ${message}` : message
     if (rejection?.code !== 'line-schema') return this.#rejectMismatch(true, problem, hint)
-    return new Rejection('line-schema', `the ${part} cannot be encoded with the schema that its line names`, {
-      part,
-      problem,
-      hint,
-    })
+    const reason = `the ${part} cannot be encoded with the schema that its line names`
+    return new Rejection('line-schema', reason, { part, problem, hint })
   }
 
-  *#checkGiven(record: WrittenBytes, lineEnvelope?: string): Steps<Rejection | undefined> {
+  *#checkGiven(record: WrittenBytes): Steps<Rejection | undefined> {
     const { origin } = this.#options
     const keepsForeignIds = origin !== undefined && origin.translatesIds !== true
-    const idRejection = keepsForeignIds ? yield* checkSchemaId(this.#usage, origin, this.#part, record, lineEnvelope) : undefined
+    const idRejection = keepsForeignIds ? yield* checkSchemaId(this.#usage, origin, this.#part, record) : undefined
     return idRejection ?? (yield* this.#findMismatch(record, this.#readings.given))
   }
 
@@ -188,9 +199,9 @@ export class PartCheck {
     if (!this.hasSchema && !this.#options.rejectsGuesses) return undefined
     const part = this.#part
     const bytes = record[part] as Uint8Array
-    const { context, ids, acceptedEnvelopes } = reading
+    const { context, acceptedEnvelopes } = reading
     const { decoding, usage } = context
-    const framing = findUsedFraming(ids, part, record)
+    const framing = findUsedFraming(context.source, part, record)
     if (bytes.length === 0) {
       const hasOnlySubject = usage.mostFrequent === undefined && context.subject.latest !== undefined
       const needsSchemaId = (usage.expected.kind === 'framed' || hasOnlySubject) && framing === undefined
@@ -208,16 +219,10 @@ export class PartCheck {
     yield* waitFor(decoding.prepare([record]))
     const mismatch = findTopicMismatch(record, context)
     if (mismatch !== undefined) return this.#rejectMismatch(this.hasSchema, `the ${part} ${mismatch}`)
-    const schema = framing && ids.schemas?.get(framing.schema)
+    const schema = framing && context.source.schemas?.get(framing.schema)
     if (framing !== undefined && isSchema(schema) && acceptedEnvelopes.size < acceptedEnvelopesMax)
       acceptedEnvelopes.set(framing.schema, { hasUuids: [schema, ...schema.references].some(it => it.schema.includes('"uuid"')) })
     return undefined
-  }
-
-  #hasBinaryRecords(): boolean {
-    const { usage } = this.#readings.given.context
-    this.#isBinaryTopic ??= usage.hasEstablishedFormat && isDominant(usage.windows, it => it.kind === 'binary')
-    return this.#isBinaryTopic
   }
 
   #rejectMismatch(isFact: boolean, problem: string, hint?: string): Rejection {
@@ -228,37 +233,28 @@ export class PartCheck {
   }
 }
 
-async function findFacts(check: WriteCheck, { part, usage, subject }: MismatchContext): Promise<PartFacts> {
-  const { mostFrequent, expected, isMostlyText, hasEstablishedFormat } = usage
+async function findFacts(
+  check: WriteCheck,
+  { part, usage, subject }: MismatchContext,
+  options: PartCheckOptions,
+): Promise<PartFacts> {
+  const { expected, isMostlyText, hasEstablishedFormat } = usage
+  const rejectsText = options.rejectsGuesses && hasEstablishedFormat && isDominant(usage.windows, it => it.kind === 'binary')
   const defaultEncoding = await check.encoders[part].findDefault()
   // A topic that mixes formats and has no subject of its own, such as a dead-letter topic, accepts any of them.
   if (expected.kind === 'partly-framed' && subject.latest === undefined && usage.windows.flat().some(it => it.kind === 'text'))
-    return { hasSchema: false, encoding: undefined, missingSchema: undefined }
+    return { hasSchema: false, rejectsText, encoding: undefined, missingSchema: undefined }
   const canEncodeWithSchema = defaultEncoding?.encoding === 'registry' || defaultEncoding?.encoding === 'schema'
-  // The leading zeros of a recognized binary format, such as integers, only resemble a schema id.
-  const hasSchemaIds =
-    mostFrequent?.hasUnavailableSchema === true ||
-    expected.kind === 'framed' ||
-    (defaultEncoding === undefined && (await check.usage.listRecentFramings(part)).usesRegistry)
+  const missingSchema = canEncodeWithSchema
+    ? undefined
+    : await findMissingSchema(check.usage, part, defaultEncoding !== undefined)
   // Plain records overrule a subject that they don't use, unless its JSON Schema describes them.
   const describesRecords = subject.latest?.type === 'JSON' && expected.kind === 'json'
   const isSubjectBinding = subject.latest !== undefined && (describesRecords || !(hasEstablishedFormat && isMostlyText))
   return {
-    hasSchema: canEncodeWithSchema || hasSchemaIds || isSubjectBinding,
+    hasSchema: canEncodeWithSchema || missingSchema !== undefined || isSubjectBinding,
+    rejectsText,
     encoding: canEncodeWithSchema ? 'schema' : defaultEncoding !== undefined && hasEstablishedFormat ? 'schemaless' : undefined,
-    missingSchema: hasSchemaIds && !canEncodeWithSchema ? rejectForMissingSchema(check, part, subject.problem) : undefined,
+    missingSchema,
   }
-}
-
-function rejectForMissingSchema(check: WriteCheck, part: Part, lookupProblem: string | undefined): Rejection {
-  const finding = `the ${part} is plain text, but the topic’s ${part}s have schema ids`
-  if (check.usage.target.registry === null)
-    return new Rejection('poison', `${finding}, and the connection has no schema registry`, {
-      part,
-      hint: 'Add one in the connection settings.',
-    })
-  const reason = `${finding}, and their schema is unavailable`
-  return lookupProblem === undefined
-    ? new Rejection('poison', reason, { part, hint: 'Check that the connection has the right schema registry.' })
-    : new Rejection('registry-unavailable', reason, { part, problem: `${reason}: ${lookupProblem}` })
 }

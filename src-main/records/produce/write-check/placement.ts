@@ -1,21 +1,20 @@
 // Chooses the partitions of a write, so that each key stays in one partition: the one that the target's producers use for it.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import {
+  detectPartitioner,
   fitsMostKeys,
-  fitsPartitioner,
   guessPartitioner,
   type HashedKey,
   hashKey,
   keyPartitioners,
   oddsForProof,
-  type PartitionerName,
   partitionKey,
 } from '../../../../broker-core/kafka/records/key-partitioners.ts'
 import { type PartitionerChoice, partitionerIds, type Placement } from '../../../contract/partitioners.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { provePartitioner } from './prove-partitioner.ts'
+import { findMixedPartitioners, provePartitioner } from './prove-partitioner.ts'
 import { Rejection } from './rejection.ts'
-import { formatPartitioner, type SampledKey, type TopicKeys } from './topic-keys.ts'
+import { formatPartitioner, indexKeys, type SampledKey, type TopicKeys } from './topic-keys.ts'
 
 /** Where the records of a write come from. */
 interface PlacementSource {
@@ -42,44 +41,64 @@ interface PartitionedKeys {
   readonly partitionCount: number
 }
 
-type KeyHashing = Pick<Placement, 'partitioner' | 'windowBytes'>
+type KeyHashing = Pick<Placement, 'partitioner' | 'windowBytes' | 'customPartitionerOf'>
 
-export function choosePlacement(target: PartitionedKeys, { keepPartitions, partitioner, source }: PlacementRequest): Placement {
-  if (partitioner !== undefined && partitioner !== 'auto') return { keepsPartitions: keepPartitions === true, partitioner }
-  const proven = proveHashing(target)
-  if (proven !== undefined) return { keepsPartitions: keepPartitions === true, ...proven }
+export function choosePlacement(target: PartitionedKeys, request: PlacementRequest): Placement {
+  const { keepPartitions, partitioner = 'auto' } = request
+  const certain = partitioner === 'auto' ? proveHashing(target) : { partitioner }
+  if (certain !== undefined) return { keepsPartitions: keepPartitions === true, ...certain }
 
-  const sourceKeys = describeSource(source, target.partitionCount)
-  const guess = guessPartitioner(target.keys, target.partitionCount)
-  const sourceHashing = sourceKeys.hashing
-  const fitsTarget =
-    sourceHashing && target.keys.every(it => hashToPartition(sourceHashing, it.key, target.partitionCount) === it.partition)
-  const hashing = guess === undefined || fitsTarget ? (sourceHashing ?? { partitioner: 'murmur2' }) : { partitioner: guess }
-  const hasOtherHashes = source?.rewritesKeys === true && sourceKeys.hashing !== undefined
-  // The source's partitioner also tells where it has the keys that its sample has missed.
-  const placesKeysDifferently = fitsTarget === false || areKeysElsewhere(sourceKeys.keys, target.keys)
-  const keepsPartitions = keepPartitions ?? (sourceKeys.hasSameCount && !hasOtherHashes && !placesKeysDifferently)
-  const isCustomTarget = guess === undefined && matchesNoPartitioner(target)
-  const isCustomSource = sourceKeys.isCustom && keepPartitions === undefined && !keepsPartitions && guess === undefined
-  const customPartitionerOf = isCustomTarget ? 'target' : isCustomSource && target.partitionCount > 1 ? 'source' : undefined
-  const isHashedElsewhere = ({ key, partition }: SampledKey) => hashToPartition(hashing, key, target.partitionCount) !== partition
-  const knownKeys = listKeysWithOnePartition(target.keys).filter(it => customPartitionerOf !== undefined || isHashedElsewhere(it))
-  return {
-    keepsPartitions,
-    ...hashing,
-    ...(knownKeys.length > 0 && { knownKeys: Object.fromEntries(knownKeys.map(it => [toKeyId(it.hashes), it.partition])) }),
-    ...(customPartitionerOf !== undefined && { customPartitionerOf }),
-  }
+  const source = describeSource(request.source, target.partitionCount)
+  const keepsPartitions = keepPartitions ?? canKeepPartitions(source, target)
+  const isHashedUnasked = keepPartitions === undefined && !keepsPartitions
+  // The first rule that applies decides.
+  const hashing =
+    followSourceIfItFits(source, target) ??
+    followLikelyPartitioner(source, target) ??
+    stopAtCustomTarget(source, target) ??
+    (isHashedUnasked ? stopAtCustomSource(source, target) : undefined) ??
+    followSourceOrJava(source)
+  return { keepsPartitions, ...hashing, ...pinExistingKeys(hashing, target) }
 }
 
-export function describePlacement(
-  { partitioner, windowBytes, knownKeys, customPartitionerOf }: Placement,
-  keys: TopicKeys,
-): string {
-  if (windowBytes !== undefined) return 'Windowed keys are partitioned as in Kafka Streams.'
-  const hashing = `partitioned with ${formatPartitioner(partitioner)}`
-  if (knownKeys === undefined) return `Keys are ${hashing}. ${keys.describeEvidence()}`
-  const otherKeys = customPartitionerOf === undefined ? `, and other keys are ${hashing}` : ''
+function canKeepPartitions(source: SourceKeys, target: PartitionedKeys): boolean {
+  if (source.partitionCount !== target.partitionCount || areKeysElsewhere(source.keys, target.keys)) return false
+  // The source's partitioner also tells where it has the keys that its sample has missed.
+  return source.hashing === undefined || (!source.rewritesKeys && fitsAllKeys(source.hashing, target))
+}
+
+const followSourceIfItFits = ({ hashing }: SourceKeys, target: PartitionedKeys): KeyHashing | undefined =>
+  hashing !== undefined && fitsAllKeys(hashing, target) ? hashing : undefined
+
+/** If the target's producers use several partitioners, the source's is preferred to the most common one. */
+function followLikelyPartitioner(source: SourceKeys, { keys, partitionCount }: PartitionedKeys): KeyHashing | undefined {
+  const mixed = findMixedPartitioners(keys, partitionCount)
+  const partitioner = mixed.find(it => it === source.hashing?.partitioner) ?? guessPartitioner(keys, partitionCount) ?? mixed[0]
+  return partitioner && { partitioner }
+}
+
+const stopAtCustomTarget = (source: SourceKeys, target: PartitionedKeys): KeyHashing | undefined =>
+  hasCustomPartitioner(target) ? { ...followSourceOrJava(source), customPartitionerOf: 'target' } : undefined
+
+function stopAtCustomSource(source: SourceKeys, target: PartitionedKeys): KeyHashing | undefined {
+  if (target.partitionCount === 1 || source.hashing !== undefined || !hasCustomPartitioner(source)) return undefined
+  return { partitioner: 'murmur2', customPartitionerOf: 'source' }
+}
+
+const followSourceOrJava = ({ hashing }: SourceKeys): KeyHashing => hashing ?? { partitioner: 'murmur2' }
+
+/** Lists the target's keys that hashing would move or reject, so that they stay in their partitions. */
+function pinExistingKeys(hashing: KeyHashing, { keys, partitionCount }: PartitionedKeys): Pick<Placement, 'knownKeys'> {
+  const isMoved = ({ key, partition }: SampledKey) => hashToPartition(hashing, key, partitionCount) !== partition
+  const pinned = listKeysWithOnePartition(keys).filter(it => hashing.customPartitionerOf !== undefined || isMoved(it))
+  return pinned.length === 0 ? {} : { knownKeys: Object.fromEntries(pinned.map(it => [toKeyId(it.hashes), it.partition])) }
+}
+
+export function describePlacement(placement: Placement, keys: TopicKeys): string {
+  if (placement.windowBytes !== undefined) return 'Windowed keys are partitioned as in Kafka Streams.'
+  const hashing = `partitioned with ${formatPartitioner(placement.partitioner)}`
+  if (placement.knownKeys === undefined) return `Keys are ${hashing}. ${keys.describeEvidence()}`
+  const otherKeys = placement.customPartitionerOf === undefined ? `, and other keys are ${hashing}` : ''
   return `A key that was found in the topic stays in its partition${otherKeys}. ${keys.describeEvidence()}`
 }
 
@@ -103,12 +122,10 @@ export function placeRecord(
   const knownPartition = findKnownPartition(placement, key)
   if (knownPartition !== undefined) return knownPartition
   if (customPartitionerOf === undefined || hashesUnknownKeys) return hashToPartition(placement, key, partitionCount)
-  const reason =
-    customPartitionerOf === 'target'
-      ? 'the topic’s keys match no known partitioner, so a key could end up in two partitions'
-      : 'the source’s keys match no known partitioner, and the topic has other partitions, so a key could end up in two'
-  const hint = sourcePartition === undefined ? undefined : 'Keep the source’s partitions, or choose a partitioner.'
-  return new Rejection('unknown-partitioner', reason, { part: 'key', hint })
+  const finding = `the ${customPartitionerOf === 'target' ? 'topic' : 'source'}’s keys match no known partitioner`
+  const reason = `${finding}, so a key could end up in two partitions`
+  const cause = 'Its producers may use a custom partitioner, or round-robin, as kafka-go does by default'
+  return new Rejection('unknown-partitioner', reason, { part: 'key', problem: `${reason}. ${cause}` })
 }
 
 export const findKnownPartition = ({ knownKeys }: Placement, key: Uint8Array): number | undefined =>
@@ -123,6 +140,9 @@ export function checkPartition(partition: number, partitionCount: number): Rejec
 const hashToPartition = ({ partitioner, windowBytes }: KeyHashing, key: Uint8Array, partitionCount: number): number =>
   partitionKey(partitioner, windowBytes === undefined ? key : key.subarray(0, -windowBytes), partitionCount)
 
+const fitsAllKeys = (hashing: KeyHashing, { keys, partitionCount }: PartitionedKeys): boolean =>
+  keys.every(({ key, partition }) => hashToPartition(hashing, key, partitionCount) === partition)
+
 /** Two hashes identify a key without revealing it in a resume file. */
 const toKeyId = (hashes: HashedKey['hashes']): string => `${hashes.murmur2.toString(36)}.${hashes.crc32.toString(36)}`
 
@@ -134,21 +154,21 @@ function proveHashing({ keys, partitionCount }: PartitionedKeys): KeyHashing | u
   if (proven !== undefined) return { partitioner: proven }
   if (possible.length > 0) return undefined
   const windowBytes = windowSizes.find(size => {
-    const hashing = { partitioner: 'murmur2', windowBytes: size } as const
-    if (!keys.every(({ key, partition }) => key.length > size && hashToPartition(hashing, key, partitionCount) === partition))
-      return false
+    if (keys.some(({ key }) => key.length <= size)) return false
+    if (!fitsAllKeys({ partitioner: 'murmur2', windowBytes: size }, { keys, partitionCount })) return false
     const innerKeys = new Set(keys.map(({ key }) => keyPartitioners.murmur2.hash(key.subarray(0, -size))))
     return partitionCount ** innerKeys.size >= oddsForProof
   })
   return windowBytes === undefined ? undefined : { partitioner: 'murmur2', windowBytes }
 }
 
-/** True if there are enough keys to prove a partitioner, and yet none fits most of them. */
-function matchesNoPartitioner({ keys, partitionCount }: PartitionedKeys): boolean {
+/** True if there are enough keys to prove a partitioner, and yet no known ones explain them. */
+function hasCustomPartitioner({ keys, partitionCount }: PartitionedKeys): boolean {
   // A key that is in several partitions shows that the producers don't partition by key, so there is nothing to preserve.
   const stableKeys = listKeysWithOnePartition(keys)
   if (stableKeys.length < keys.length || partitionCount ** stableKeys.length < oddsForProof) return false
-  return !partitionerIds.some(name => fitsMostKeys(keys, name, partitionCount))
+  if (partitionerIds.some(name => fitsMostKeys(keys, name, partitionCount))) return false
+  return guessPartitioner(keys, partitionCount) === undefined && findMixedPartitioners(keys, partitionCount).length === 0
 }
 
 const groupByKey = (keys: readonly SampledKey[]) => groupedBy(keys, it => toKeyId(it.hashes))
@@ -166,32 +186,18 @@ function areKeysElsewhere(sourceKeys: readonly SampledKey[], targetKeys: readonl
   })
 }
 
-interface SourceKeys {
-  readonly keys: readonly SampledKey[]
-  readonly hasSameCount: boolean
+interface SourceKeys extends PartitionedKeys {
   /** Set if it is proven. */
   readonly hashing: KeyHashing | undefined
-  readonly isCustom: boolean
+  readonly rewritesKeys: boolean
 }
 
 function describeSource(source: PlacementSource | undefined, targetCount: number): SourceKeys {
-  const distinctKeys = new Map<string, SampledKey>()
-  let highestPartition = source?.highestPartition ?? 0
-  for (const { key, partition } of source?.records ?? []) {
-    if (partition === undefined) continue
-    highestPartition = Math.max(highestPartition, partition)
-    if (key === null || key.length === 0) continue
-    const hashes = hashKey(key)
-    distinctKeys.set(`${toKeyId(hashes)} ${partition}`, { key, hashes, partition })
-  }
-  const keys = [...distinctKeys.values()]
+  const records = source?.records ?? []
+  const { keys } = indexKeys(records)
+  const highestPartition = records.reduce((highest, it) => Math.max(highest, it.partition ?? 0), source?.highestPartition ?? 0)
   const partitionCount = source?.partitionCount ?? inferPartitionCount(keys, highestPartition, targetCount)
-  const hashing = proveHashing({ keys, partitionCount })
-  const isCustom =
-    hashing === undefined &&
-    matchesNoPartitioner({ keys, partitionCount }) &&
-    guessPartitioner(keys, partitionCount) === undefined
-  return { keys, hasSameCount: partitionCount === targetCount, hashing, isCustom }
+  return { keys, partitionCount, hashing: proveHashing({ keys, partitionCount }), rewritesKeys: source?.rewritesKeys === true }
 }
 
 /** Fewer keys could fit one of the many partition counts by chance. */
@@ -209,8 +215,7 @@ function inferPartitionCount(allKeys: readonly SampledKey[], highestPartition: n
   const otherCounts = Array.from({ length: countsTriedMax }, (_, index) => highestPartition + countsTriedMax - index)
   for (const partitionCount of [fallback, ...otherCounts]) {
     if (proveHashing({ keys, partitionCount }) !== undefined) return partitionCount
-    const fitsAllKeys = (name: PartitionerName) => keys.every(key => fitsPartitioner(key, name, partitionCount))
-    if (partitionerIds.some(fitsAllKeys)) return partitionCount
+    if (detectPartitioner(keys, partitionCount).possible.length > 0) return partitionCount
   }
   return fallback
 }

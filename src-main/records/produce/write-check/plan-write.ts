@@ -1,19 +1,18 @@
 import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
-import { batchHeaderBytes } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { badInput } from '../../../base/failures.ts'
 import { seededRandom } from '../../../base/random.ts'
 import type { ParsedOf } from '../../../contract/contract.ts'
 import type { PlannedPart, WritePlan } from '../../../contract/views/records.ts'
 import { recordParts } from '../../../formats/decoders/schemas/schema-ids.ts'
 import { formatBytes } from '../../../shared/text/numbers.ts'
-import { encodeTypedRecord, type SerializedRecord } from '../encode-record.ts'
+import { encodeTypedRecord } from '../encode-record.ts'
 import { createRecordFactory } from '../record-factory.ts'
 import { previewGenerated } from '../samples/generated-parts.ts'
 import { compileTemplate, type TemplateContext } from '../template.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import { describeSchema } from './choose-encoding.ts'
 import { Rejection } from './rejection.ts'
-import { hasCleanupPolicy } from './target-limits.ts'
+import { estimateBatchBytes, hasCleanupPolicy } from './target-limits.ts'
 import { toCandidate } from './typed-record.ts'
 import type { WriteCheck } from './write-check.ts'
 import { WriteGate } from './write-gate.ts'
@@ -37,8 +36,10 @@ export async function planWrite(check: WriteCheck, request: PlanRequest, nowMs: 
     ? createRecordFactory({ ...typed, generate }, encoders)(first)
     : encodeTypedRecord(typed, encoders)
   const verdict = await gate.admit(toCandidate(record, typed))
-  if (verdict instanceof Rejection) throw await toAgentError(check, verdict)
-  if (!request.fillPlaceholders) rejectOversized(verdict)
+  if (verdict instanceof Rejection) throw await toErrorWithSchema(check, verdict)
+  const batchBytes = estimateBatchBytes(verdict)
+  if (!request.fillPlaceholders && batchBytes > requestBytesMax)
+    throw badInput(`the record needs ${formatBytes(batchBytes)}, but the producer’s max.request.size is ${requestBytesMax} bytes`)
   const isFailedTombstone = hasCleanupPolicy(gate.configs, 'compact') && ['', 'null'].some(text => text === request.value.text)
   const keyWarning = gate.findKeyWarning(verdict, { isPartitionNamed: request.partition !== null })
   return {
@@ -46,27 +47,20 @@ export async function planWrite(check: WriteCheck, request: PlanRequest, nowMs: 
     value: value && { ...value, sizeBytes: verdict.value?.length ?? 0 },
     partition: verdict.partition ?? null,
     warnings: [
-      ...(keyWarning === undefined ? [] : [keyWarning]),
-      ...(isFailedTombstone ? ['This value is not a tombstone. Only a null value deletes its key.'] : []),
-    ],
+      keyWarning ?? [],
+      gate.findPartitionerNote(typed) ?? [],
+      isFailedTombstone ? 'This value is not a tombstone. Only a null value deletes its key.' : [],
+    ].flat(),
   }
 }
 
-/** An agent cannot confirm a record, so it gets the topic's schema, and learns how to write bytes. */
-async function toAgentError(check: WriteCheck, rejection: Rejection): Promise<FailureError> {
+/** An agent cannot confirm a record, so it gets the topic's schema. */
+async function toErrorWithSchema(check: WriteCheck, rejection: Rejection): Promise<FailureError> {
   const { code, part } = rejection
   if (part === undefined || (code !== 'poison' && code !== 'format-guess')) return rejection.toError()
-  const { latest } = await check.findSubject(part)
-  const hints = [rejection.hint, `To write exactly these bytes, pass them as ${part}Base64.`, latest && describeSchema(latest)]
-  return new FailureError({ ...rejection.toError().failure, hint: hints.filter(it => it !== undefined).join(' ') })
-}
-
-/** Underestimates the batch by a few bytes, so that no valid record is rejected. */
-function rejectOversized(record: SerializedRecord): void {
-  const fields = [record.key, record.value, ...record.headers.flatMap(it => [it.key, it.value])]
-  const batchBytes = fields.reduce((sum, it) => sum + (it?.length ?? 0), batchHeaderBytes)
-  if (batchBytes > requestBytesMax)
-    throw badInput(`the record needs ${formatBytes(batchBytes)}, but the producer’s max.request.size is ${requestBytesMax} bytes`)
+  const { latest } = await check.usage.findSubject(part)
+  const { failure } = rejection.toError()
+  return new FailureError(latest === undefined ? failure : { ...failure, hint: `${failure.hint} ${describeSchema(latest)}` })
 }
 
 /** A key that is to be generated is null if it has no schema. */

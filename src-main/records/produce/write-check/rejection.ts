@@ -3,17 +3,14 @@ import { type Failure, FailureError, type RejectionCode } from '../../../contrac
 interface RejectionKind {
   readonly failureCode: Failure['code']
   readonly canConfirm: boolean
-  readonly hint: string
+  /** Missing if the fix depends on the command or dialog, which then names it. */
+  readonly hint?: string
 }
 
 const kinds: Readonly<Record<RejectionCode, RejectionKind>> = {
   poison: { failureCode: 'BAD_INPUT', canConfirm: true, hint: 'Correct the record, or write its bytes as they are.' },
   'format-guess': { failureCode: 'BAD_INPUT', canConfirm: true, hint: 'Correct the record, or write its bytes as they are.' },
-  'foreign-schema-id': {
-    failureCode: 'REFUSED',
-    canConfirm: true,
-    hint: 'Transfer the records together with their schemas, or write their bytes as they are.',
-  },
+  'foreign-schema-id': { failureCode: 'REFUSED', canConfirm: true, hint: 'Copy the source topic instead, with its schemas.' },
   'line-schema': { failureCode: 'BAD_INPUT', canConfirm: true, hint: 'Register the line’s schema, or choose another one.' },
   'schema-rules': { failureCode: 'REFUSED', canConfirm: false, hint: 'Produce with your application’s serializer.' },
   'registry-unavailable': {
@@ -24,13 +21,13 @@ const kinds: Readonly<Record<RejectionCode, RejectionKind>> = {
   retention: { failureCode: 'REFUSED', canConfirm: false, hint: 'Use the current time, or raise the topic’s retention.ms.' },
   timestamp: { failureCode: 'REFUSED', canConfirm: false, hint: 'Use the current time, or change that setting of the topic.' },
   'missing-key': { failureCode: 'BAD_INPUT', canConfirm: false, hint: 'Give the record a key.' },
-  'too-large': {
+  'too-large': { failureCode: 'BAD_INPUT', canConfirm: false },
+  'no-such-partition': {
     failureCode: 'BAD_INPUT',
     canConfirm: false,
-    hint: 'Raise max.message.bytes on the topic, or compress the record.',
+    hint: 'Let the key choose the partition, or add partitions.',
   },
-  'no-such-partition': { failureCode: 'BAD_INPUT', canConfirm: false, hint: 'Choose another partition, or add partitions.' },
-  'unknown-partitioner': { failureCode: 'REFUSED', canConfirm: true, hint: 'Choose the partition or a partitioner.' },
+  'unknown-partitioner': { failureCode: 'REFUSED', canConfirm: true },
 }
 
 interface RejectionDetails {
@@ -46,7 +43,7 @@ export class Rejection {
   readonly reason: string
   /** What is wrong with this record. */
   readonly problem: string
-  readonly hint: string
+  readonly hint: string | undefined
   /** Set if the key or the value is at fault. */
   readonly part: 'key' | 'value' | undefined
   /** Whether the user may write the record anyway. */

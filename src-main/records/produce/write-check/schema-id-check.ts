@@ -1,23 +1,21 @@
 // A schema id only has a meaning in its own registry. This checks the ids of records that keep them on their way to another topic.
 import { hasPlausibleId } from '../../../formats/decoders/schemas/find-decoders.ts'
 import type { Framing } from '../../../formats/decoders/schemas/framings.ts'
-import { isNumberSize } from '../../../formats/decoders/schemas/schema-ids.ts'
+import { isNumberSize, type RecordPart } from '../../../formats/decoders/schemas/schema-ids.ts'
 import { matchesSchema } from '../../../formats/decoders/schemas/schema-match.ts'
 import { isSchema, type RegisteredSchema, type SchemaLookup, type Schemas } from '../../../formats/decoders/schemas/schemas.ts'
 import { removeContext } from '../../../formats/decoders/schemas/subject-relation.ts'
 import { isJson, minifyJson } from '../../../shared/json/json-scanner.ts'
 import { oncePer } from '../../../base/once.ts'
 import { type Steps, waitFor } from '../../../base/steps.ts'
-import { computeSchemaCrc } from '../../browse/line-decoding.ts'
-import { parseExportedEnvelope } from './exported-envelopes.ts'
 import type { WrittenBytes } from './part-format.ts'
 import { Rejection } from './rejection.ts'
 import { findUsedFraming, type TopicUsage } from './topic-usage.ts'
 
 /** Where the bytes of transferred records come from. */
 export interface WriteOrigin {
-  /** Undefined if it is unknown. */
-  readonly topic: string | undefined
+  /** The topic of a copy or bundle. A file's records are judged by their schemas alone. */
+  readonly topic?: string
   /** The registry to which the records' schema ids refer. Undefined if it is unknown, as for a file. */
   readonly schemas: Schemas | undefined
   /** True if the write registers the schemas in the target's registry, and replaces the ids. */
@@ -28,25 +26,20 @@ export interface WriteOrigin {
   readonly isMasked?: boolean | undefined
 }
 
-type Part = 'key' | 'value'
-
 interface FramedPart {
-  readonly part: Part
+  readonly part: RecordPart
   readonly bytes: Uint8Array
   readonly framing: Framing
   /** What the id means in the target's registry. */
   readonly inTarget: RegisteredSchema | 'missing'
-  /** The JSON with which an exported line describes the schema of these bytes. */
-  readonly lineEnvelope: string | undefined
 }
 
 /** Rejects a part whose id means another schema in the target's registry, or none. An unavailable registry proves nothing. */
 export function* checkSchemaId(
   usage: TopicUsage,
   origin: WriteOrigin,
-  part: Part,
+  part: RecordPart,
   record: WrittenBytes,
-  lineEnvelope?: string,
 ): Steps<Rejection | undefined> {
   const bytes = record[part]
   const framing = findUsedFraming(usage.origin, part, record)
@@ -60,19 +53,21 @@ export function* checkSchemaId(
   const isOwnSchema = isSchema(inSource) && findSubjectTopic(inSource) === origin.topic
   if (!framing.isInHeaders && isNumberSize(bytes.length) && !isOwnSchema && (part === 'key' || isSchema(inSource)))
     return undefined
+  const hint = origin.requiresProof === true ? 'Give the source a schema registry, or copy without schemas.' : undefined
   const inTarget = yield* lookUp(usage.origin.schemas, framing)
   if (inTarget !== 'missing' && !isSchema(inTarget)) {
     // No response of the registry could have been a proof, so its outage must not let the id through.
     const isUnproven = origin.requiresProof === true && (framing.isInHeaders || (part === 'value' && !isNumberSize(bytes.length)))
     const reason = `the ${part} has a schema id, but the source’s registry is not known, and the target’s is unavailable`
-    return isUnproven ? new Rejection('foreign-schema-id', reason, { part }) : undefined
+    return isUnproven ? new Rejection('foreign-schema-id', reason, { part, hint }) : undefined
   }
-  const framed = { part, bytes, framing, inTarget, lineEnvelope }
+  const framed = { part, bytes, framing, inTarget }
   const problem = isSchema(inSource) ? compareSchemas(framed, inSource) : yield* judgeUnknownId(framed, origin, usage)
   if (problem === undefined) return undefined
   return new Rejection('foreign-schema-id', `the ${part}’s schema id does not mean the same schema in the target’s registry`, {
     part,
     problem: `the ${part} has schema ID ${framing.id.value}, which ${problem}`,
+    hint,
   })
 }
 
@@ -98,9 +93,9 @@ const getCanonicalForm = oncePer(({ type, schema, references }: RegisteredSchema
   return { text: texts.map(it => (isJson(it) ? minifyJson(it) : it.replaceAll(/\s+/g, ' ').trim())).join() }
 })
 
-/** Without the source's schema, the evidence is whether the target's schema decodes the bytes, and which topic it belongs to. */
+/** Without the source's schema, the evidence is whether the target's schema decodes the bytes, and whether the topic uses it. */
 function* judgeUnknownId(framed: FramedPart, origin: WriteOrigin, usage: TopicUsage): Steps<string | undefined> {
-  const { part, bytes, framing, inTarget, lineEnvelope } = framed
+  const { part, bytes, framing, inTarget } = framed
   // Apicurio has two kinds of ids, and a record does not say which one it uses.
   if (usage.origin.schemas?.hasGlobalIds === true) return undefined
   const { windows, hasEstablishedFormat, mostFrequent, expected } = yield* waitFor(usage.describe(part))
@@ -111,18 +106,18 @@ function* judgeUnknownId(framed: FramedPart, origin: WriteOrigin, usage: TopicUs
     return inTarget === 'missing' ? missingProblem : `${describeOwner(inTarget)}, and that schema cannot decode it`
   }
   const subject = inTarget.registeredAs?.subject
-  const isUsedByTarget = windows.some(window => window.some(it => it.envelope?.subject === subject))
-  if (!isUsedByTarget && belongsToOtherTopic(inTarget, { source: origin.topic, target: usage.target.topic })) {
-    const isProven =
-      lineEnvelope !== undefined && parseExportedEnvelope(lineEnvelope, part).schemaCrc === getChecksum(inTarget).crc
-    if (!isProven)
+  const sampled = windows.flat()
+  if (
+    !sampled.some(it => it.envelope?.subject === subject) &&
+    belongsToOtherTopic(inTarget, [origin.topic, usage.target.topic])
+  ) {
+    if (origin.topic !== undefined)
       return `${describeOwner(inTarget)}, so consumers would misread it unless the records come from that subject’s topic`
-    if (windows.some(window => window.length > 0)) return `${describeOwner(inTarget)}, which the topic’s records do not use`
+    if (sampled.length > 0 && expected.kind !== 'partly-framed')
+      return `${describeOwner(inTarget)}, which the topic’s records do not use`
   }
   return origin.requiresProof === true ? `${describeOwner(inTarget)}, but may mean another schema in the source’s` : undefined
 }
-
-const getChecksum = oncePer((schema: RegisteredSchema) => ({ crc: computeSchemaCrc(schema) }))
 
 const findSubjectTopic = ({ registeredAs }: RegisteredSchema): string | undefined =>
   /^(.+)-(?:key|value)$/.exec(removeContext(registeredAs?.subject ?? ''))?.[1]
@@ -130,8 +125,7 @@ const findSubjectTopic = ({ registeredAs }: RegisteredSchema): string | undefine
 const toSegments = (topic: string): string => `.${topic.replaceAll(/[^a-z\d]/gi, '.')}.`
 
 /** Mirrors and dead-letter topics have their origin in their name, so `orders-value` may belong to `prod.orders` or `orders.DLT`. */
-function belongsToOtherTopic(schema: RegisteredSchema, topics: { source: string | undefined; target: string }): boolean {
+function belongsToOtherTopic(schema: RegisteredSchema, topics: readonly (string | undefined)[]): boolean {
   const owner = findSubjectTopic(schema)
-  if (owner === undefined || owner === topics.target) return false
-  return !toSegments(topics.source ?? topics.target).includes(toSegments(owner))
+  return owner !== undefined && !toSegments(topics.join()).includes(toSegments(owner))
 }

@@ -71,7 +71,7 @@ export function createLimitCheck(configs: TopicConfigs, options: LimitOptions): 
       return new Rejection('missing-key', 'the topic is compacted and rejects records without a key')
     if (exceedsSize(record, bytesMax, options))
       return new Rejection('too-large', `the topic rejects records over ${formatBytes(bytesMax)} (${sizeConfig})`, {
-        hint: `Raise ${sizeConfig} on the topic, or compress the record.`,
+        hint: `Raise ${sizeConfig} on the topic.`,
       })
     return timestampMs === undefined ? undefined : checkTimestamp?.(timestampMs)
   }
@@ -105,16 +105,16 @@ function createTimestampCheck(configs: TopicConfigs, { client, keepsOldRecords }
 /** The minimum size of a record apart from its key, value and headers. */
 const recordOverheadMin = 7
 
-/** Whether a batch with only this record would exceed `bytesMax`. Underestimates by a few bytes, so that the broker decides close cases. */
-function exceedsSize(
-  { key, value, headers }: SerializedRecord,
-  bytesMax: number,
-  { client, compression }: LimitOptions,
-): boolean {
+/** The size of a batch with only this record. Underestimates by a few bytes, so that the broker decides close cases. */
+export function estimateBatchBytes({ key, value, headers }: SerializedRecord): number {
   let bytes = batchHeaderBytes + recordOverheadMin + (key?.length ?? 0) + (value?.length ?? 0)
   for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0)
-  if (bytes <= bytesMax) return false
+  return bytes
+}
+
+function exceedsSize(record: SerializedRecord, bytesMax: number, { client, compression }: LimitOptions): boolean {
+  if (estimateBatchBytes(record) <= bytesMax) return false
   if (compression === 'none') return true
-  const parts = [key, value, ...headers.map(it => it.value)].filter(part => part !== null)
+  const parts = [record.key, record.value, ...record.headers.map(it => it.value)].filter(part => part !== null)
   return batchHeaderBytes + client.env.compression.compress(compression, Buffer.concat(parts)).length > bytesMax
 }

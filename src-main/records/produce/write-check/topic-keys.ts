@@ -10,7 +10,7 @@ import { oncePer } from '../../../base/once.ts'
 import type { SpreadSample } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
 import { isJson, minifyJson } from '../../../shared/json/json-scanner.ts'
 import { plural } from '../../../shared/text/numbers.ts'
-import { provePartitioner } from './prove-partitioner.ts'
+import { findMixedPartitioners, provePartitioner } from './prove-partitioner.ts'
 
 interface PlacedRecord {
   readonly key: Uint8Array | null
@@ -24,6 +24,11 @@ export interface SampledKey extends HashedKey {
 
 /** What a sample shows about the keys of a topic. */
 export class TopicKeys {
+  /** Each sampled key, once for each partition in which it was found. */
+  readonly sampledKeys: readonly SampledKey[]
+  readonly provenPartitioner: PartitionerName | undefined
+  /** Whether the topic's producers use several known partitioners. */
+  readonly isMixed: boolean
   readonly #isUnreadable: boolean
   readonly #sample: ReturnType<typeof indexSample>
   readonly #evidence: ReturnType<typeof provePartitioner>
@@ -31,16 +36,10 @@ export class TopicKeys {
   constructor(windows: SpreadSample['windows'] | 'unreadable', partitionCount: number) {
     this.#isUnreadable = windows === 'unreadable'
     this.#sample = indexSample(windows === 'unreadable' ? [] : windows)
-    this.#evidence = provePartitioner(this.#sample.keys, partitionCount)
-  }
-
-  /** Each sampled key, once for each partition in which it was found. */
-  get sampledKeys(): readonly SampledKey[] {
-    return this.#sample.keys
-  }
-
-  get provenPartitioner(): PartitionerName | undefined {
-    return this.#evidence.proven
+    this.sampledKeys = this.#sample.keys
+    this.#evidence = provePartitioner(this.sampledKeys, partitionCount)
+    this.provenPartitioner = this.#evidence.proven
+    this.isMixed = findMixedPartitioners(this.sampledKeys, partitionCount).length > 0
   }
 
   /** Describes how a record may miss the earlier records of its key. */
@@ -71,7 +70,8 @@ export class TopicKeys {
     if (proven !== undefined)
       return `All ${exceptions}${plural(distinctKeys, 'key')} sampled from the topic match ${keyPartitioners[proven].title}.`
     if (possible.length > 0) return 'The topic’s own partitioner is unknown, because too few keys were found.'
-    return 'The topic’s keys match no single partitioner: partitions may have been added, or its producers use different or custom ones.'
+    if (this.isMixed) return 'The topic’s producers use several partitioners.'
+    return 'The topic’s keys match no single partitioner: partitions may have been added, or its producers use round-robin or a custom one.'
   }
 }
 
@@ -85,17 +85,23 @@ function minifyKey(id: string): string {
   return start >= 0 && isJson(id.slice(start)) ? id.slice(0, start) + minifyJson(id.slice(start)) : id
 }
 
-const indexSample = oncePer((windows: SpreadSample['windows']) => {
+/** Lists each key once for each partition in which it was found. */
+export function indexKeys(records: readonly { readonly key: Uint8Array | null; readonly partition?: number | undefined }[]) {
   const keys: SampledKey[] = []
   const partitionsByKey = new Map<string, number[]>()
-  for (const { key, value, partition } of windows.flat()) {
-    // Tombstones are no evidence: they are often sent by hand, with a tool that has another partitioner.
-    if (key === null || key.length === 0 || value === null || partition === undefined) continue
+  for (const { key, partition } of records) {
+    if (key === null || key.length === 0 || partition === undefined) continue
     const id = toKeyId(key)
     const partitions = partitionsByKey.get(id) ?? []
     if (partitions.includes(partition)) continue
     partitionsByKey.set(id, [...partitions, partition])
     keys.push({ key, hashes: hashKey(key), partition })
   }
-  return { keys, partitionsByKey, minifiedKeys: new Set([...partitionsByKey.keys()].map(minifyKey)) }
+  return { keys, partitionsByKey }
+}
+
+const indexSample = oncePer((windows: SpreadSample['windows']) => {
+  // Tombstones are no evidence: they are often sent by hand, with a tool that has another partitioner.
+  const index = indexKeys(windows.flat().filter(it => it.value !== null))
+  return { ...index, minifiedKeys: new Set([...index.partitionsByKey.keys()].map(minifyKey)) }
 })

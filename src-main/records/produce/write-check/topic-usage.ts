@@ -6,17 +6,23 @@ import { once, type Once } from '../../../base/once.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { registrySchemas } from '../../../connections/registry/registry-schemas.ts'
 import type { Envelope } from '../../../contract/envelope.ts'
-import type { ChosenDecoder, Decoding, DecodingChoice, SchemaSources } from '../../../formats/decoders/decoding.ts'
+import {
+  type ChosenDecoder,
+  type Decoding,
+  type DecodingChoice,
+  newDecoding,
+  type SchemaSources,
+} from '../../../formats/decoders/decoding.ts'
 import { type Framing, readFraming } from '../../../formats/decoders/schemas/framings.ts'
 import type { Schemas } from '../../../formats/decoders/schemas/schemas.ts'
 import { readSpringFraming } from '../../../formats/decoders/schemas/spring-header.ts'
+import { createTopicFormat } from '../../../formats/decoders/topic-format/topic-format.ts'
 import { isDominant, type UsualFormat } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { describePart, findMostFrequent, type PartFormat, type WrittenBytes } from './part-format.ts'
-import { SampleDecodings } from './sample-decodings.ts'
 import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
 import { recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
 import { TopicKeys } from './topic-keys.ts'
-import type { SpreadSample } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
+import { type SpreadSample, UsualFormatCache } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
 
 /** A part of a record. Keys and values are examined separately, because their formats may differ. */
 type Part = 'key' | 'value'
@@ -77,18 +83,22 @@ export class TopicUsage {
   /** True if the records could not be read, although the topic may have some. */
   hasSamplingFailed = false
   /** Returns the decoding that checks the records which are about to be written. It detects each record's format automatically. */
-  readonly openDecoding: Once<Decoding>
+  readonly openDecoding: Once<Decoding> = once(() => this.#openWith({ key: 'auto', value: 'auto' }))
   readonly #readSample = once(() => this.#readWindows())
-  readonly #decodings: SampleDecodings
   readonly #subjects = { key: once(() => this.#readSubject('key')), value: once(() => this.#readSubject('value')) }
   readonly #usages = { key: once(() => this.#describe('key')), value: once(() => this.#describe('value')) }
 
   constructor(target: WriteTarget) {
     this.target = target
     const schemaSources = target.schemas ?? { schemas: target.registry === null ? undefined : registrySchemas(target.registry) }
-    this.#decodings = new SampleDecodings(target, schemaSources, this.#readSample)
-    this.schemas = this.#decodings.schemas
-    this.openDecoding = this.#decodings.openAutomatic
+    // The usual formats are determined only once, so the cache's clock is stopped, and its entry never expires.
+    const usual = new UsualFormatCache({
+      read: async () => ({ windows: await this.#readSample(), isProvisional: false }),
+      nowMs: () => 0,
+    })
+    // A `topicFormat` learns from each record that is decoded. The rest of the app must not learn from records that may never be
+    // produced, so each decoding here gets a new one.
+    this.schemas = { ...schemaSources, topicFormat: () => ({ ...createTopicFormat(), usual }) }
   }
 
   get origin(): RecordOrigin {
@@ -127,8 +137,20 @@ export class TopicUsage {
   }
 
   /** Returns a decoding for records copied from another topic. It resolves schema ids at their origin, but expects this topic's formats. */
-  openForeignDecoding(origin: RecordOrigin): Promise<Decoding> {
-    return this.#decodings.openForeign(origin)
+  async openForeignDecoding(origin: RecordOrigin): Promise<Decoding> {
+    // The first decoding that loads the usual formats determines them. That must be one with this topic's own schemas.
+    await this.openDecoding()
+    const decoding = newDecoding({ ...origin, topicFormat: this.schemas.topicFormat, key: 'auto', value: 'auto' })
+    await decoding.loadUsualFormats()
+    return decoding
+  }
+
+  async #openWith({ key, value }: Readonly<Record<Part, ChosenDecoder>>): Promise<Decoding> {
+    const { topic, createDecoding = newDecoding } = this.target
+    const decoding = createDecoding({ ...this.schemas, topic, key, value })
+    await decoding.prepare((await this.#readSample()).flat())
+    await decoding.loadUsualFormats()
+    return decoding
   }
 
   /**
@@ -148,7 +170,10 @@ export class TopicUsage {
   }
 
   async #decodeEnvelopes(part: Part, decoder: ChosenDecoder, perWindow: number): Promise<Envelope[]> {
-    const decoding = await this.#decodings.openForPart(part, decoder)
+    // The other part is left as hex, which needs no schema.
+    const decoding = await (decoder === 'auto'
+      ? this.openDecoding()
+      : this.#openWith({ key: 'hex', value: 'hex', [part]: decoder }))
     const newestFirst = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
     const validFormats = newestFirst.filter(it => it.envelope !== undefined && it.problem === undefined)
     return putMostFrequentFirst(validFormats).flatMap(it => it.envelope ?? [])

@@ -8,10 +8,12 @@ import { type CandidateRecord, WriteGate } from './write-gate.ts'
 type ProduceRequest = ParsedOf<'records.produce'>
 type TypedRequest = Pick<ProduceRequest, 'key' | 'value' | 'partition' | 'encode'> & Partial<Pick<ProduceRequest, 'timestampMs'>>
 
+/** The confirmation of a typed record also covers a timestamp that is older than the retention. */
 export const openTypedGate = (
   check: WriteCheck,
   { partitioner, compression, isConfirmed }: Partial<Pick<ProduceRequest, 'partitioner' | 'compression' | 'isConfirmed'>>,
-): Promise<WriteGate> => WriteGate.open(check, { audience: 'user', partitioner, compression, isConfirmed })
+): Promise<WriteGate> =>
+  WriteGate.open(check, { audience: 'user', partitioner, compression, isConfirmed, keepsOldRecords: isConfirmed })
 
 /** `bytesHandling` applies to a key or value that was typed in hex or Base64. */
 export function toCandidate(

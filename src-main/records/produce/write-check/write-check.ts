@@ -1,27 +1,25 @@
 // What is known about a topic that is about to be written to: its records' formats and keys, its subjects, and their rules.
 // The *parts* of a record are its key and its value. A `WriteGate` applies this knowledge to the records of one write.
+import type { RecordPart } from '../../../formats/decoders/schemas/schema-ids.ts'
 import type { TopLevelTypes } from '../../../formats/fields/field-types.ts'
 import type { PartEncoders } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
 import { chooseEncoding, type EncodingChoice, type EncodingRequest } from './choose-encoding.ts'
-import type { SubjectOfPart } from './subject-lookup.ts'
 import { TopicEncoder } from './topic-encoder.ts'
 import { type PartRules, readRules } from './topic-rules.ts'
 import { TopicUsage, type WriteTarget } from './topic-usage.ts'
 import { findValueTypes } from './value-types.ts'
 
-type Part = 'key' | 'value'
-
 export class WriteCheck {
   /** What a sample of the topic's records and its subjects show about its format. */
   readonly usage: TopicUsage
   /** The schemas whose rules apply to the keys and to the values, or why those could not be looked up. */
-  readonly rules: Readonly<Record<Part, PartRules>>
-  readonly encoders: Readonly<Record<Part, TopicEncoder>>
+  readonly rules: Readonly<Record<RecordPart, PartRules>>
+  readonly encoders: Readonly<Record<RecordPart, TopicEncoder>>
   /** Where the encoders find schemas. */
   readonly #sources: EncoderSources
 
-  private constructor(usage: TopicUsage, rules: Readonly<Record<Part, PartRules>>) {
+  private constructor(usage: TopicUsage, rules: Readonly<Record<RecordPart, PartRules>>) {
     this.usage = usage
     this.rules = rules
     // Besides the registry, there are the user's schema folder (`local`), custom decoders and AWS Glue.
@@ -50,13 +48,8 @@ export class WriteCheck {
     return loadRequestEncoders({ ...request, topic: this.usage.target.topic }, this.#sources)
   }
 
-  /** Looks up the subject that is named after the topic, such as `orders-key`. */
-  findSubject(part: Part): Promise<SubjectOfPart> {
-    return this.usage.findSubject(part)
-  }
-
   /** Throws unless the part can be written as the topic's consumers expect it. */
-  chooseEncoding(part: Part, request: EncodingRequest): Promise<EncodingChoice> {
+  chooseEncoding(part: RecordPart, request: EncodingRequest): Promise<EncodingChoice> {
     return chooseEncoding({ part, usage: this.usage, encoder: this.encoders[part] }, request)
   }
 

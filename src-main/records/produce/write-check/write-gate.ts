@@ -3,7 +3,7 @@
 import type { CompressionName } from '../../../../broker-core/kafka/env/codec.ts'
 import { runSteps, type Steps } from '../../../base/steps.ts'
 import type { KeyPartitioning, Placement } from '../../../contract/partitioners.ts'
-import { recordParts } from '../../../formats/decoders/schemas/schema-ids.ts'
+import { type RecordPart, recordParts } from '../../../formats/decoders/schemas/schema-ids.ts'
 import type { SerializedRecord } from '../encode-record.ts'
 import { PartCheck, type PartHandling, withEncodedPart } from './part-check.ts'
 import { choosePlacement, describePlacement, findKnownPartition, type PlacementRequest, placeRecord } from './placement.ts'
@@ -16,25 +16,25 @@ import { checkRules, mayHaveRules } from './topic-rules.ts'
 import type { RecordOrigin } from './topic-usage.ts'
 import type { WriteCheck } from './write-check.ts'
 
-type Part = 'key' | 'value'
+interface TopicDescription {
+  readonly partitionCount: number
+  readonly configs: TopicConfigs
+}
 
 export interface GateOptions extends PlacementRequest {
-  /** A guess about the topic's format rejects the records of a user in the UI and of an agent, but never those of a script or test. */
-  readonly audience: 'user' | 'agent' | 'script'
+  /**
+   * A guess about the topic's format rejects only the records of a `user` in the UI and of an `agent`. A `test`, which includes seeds, may
+   * also write any timestamp, and new keys beside those that it has given partitions by hand.
+   */
+  readonly audience: 'user' | 'agent' | 'script' | 'test'
   /** The user has confirmed the write, so rejections with `canConfirm` no longer apply. */
   readonly isConfirmed?: boolean | undefined
-  /** Hashes a new key although the topic seems to have a custom partitioner, which may only be a test that names partitions. */
-  readonly hashesUnknownKeys?: boolean | undefined
-  /** All keys and values are `as-is`, so the topic's format need not be looked up. */
-  readonly ignoresFormat?: boolean | undefined
-  /** Default: `encode`. */
+  /** Default: `encode`. With `as-is`, the topic's format is not looked up, so a record's `formats` have no effect. */
   readonly format?: PartHandling | undefined
   /** Set for bytes from another topic or from a file, whose schema ids must be checked. */
   readonly origin?: WriteOrigin | undefined
-  /** Describes a topic that does not exist yet. */
-  readonly newTopic?: { readonly partitionCount: number; readonly configs: TopicConfigs } | undefined
-  /** Default: they are read from the cluster. */
-  readonly configs?: TopicConfigs | undefined
+  /** Default: both are read from the cluster. */
+  readonly topic?: TopicDescription | undefined
   /** True if the topic's retention will not be applied to the records. */
   readonly keepsOldRecords?: boolean | undefined
   readonly compression?: CompressionName | undefined
@@ -49,7 +49,7 @@ export interface CandidateRecord extends TextRecord {
   readonly partition?: number | undefined
   readonly sourcePartition?: number | undefined
   /** Overrides the option `format`. */
-  readonly formats?: Readonly<Partial<Record<Part, PartHandling | undefined>>> | undefined
+  readonly formats?: Readonly<Partial<Record<RecordPart, PartHandling | undefined>>> | undefined
   /** With `origin.translatesIds`: the same record with the target's schema ids, which is written in its place. */
   readonly translated?: SerializedRecord | undefined
 }
@@ -85,19 +85,9 @@ export type AdmittedRecord = Admitted
 
 type Verdict = AdmittedRecord | Rejection
 
-/** The outcome of checking a record's key and value. */
-interface FormatFindings {
-  readonly encodedAs: string | undefined
-  readonly formatRejection: Rejection | undefined
-}
-
-const noFindings: FormatFindings = { encodedAs: undefined, formatRejection: undefined }
-
-interface GateState {
-  readonly parts: Readonly<Record<Part, PartCheck | undefined>>
-  readonly configs: TopicConfigs
+interface GateState extends TopicDescription {
+  readonly parts: Readonly<Record<RecordPart, PartCheck | undefined>>
   readonly keys: TopicKeys
-  readonly partitionCount: number
   readonly placement: Placement
 }
 
@@ -116,35 +106,35 @@ export class WriteGate {
   readonly #partitionRules: Parameters<typeof placeRecord>[0]
 
   private constructor(check: WriteCheck, options: GateOptions, state: GateState) {
-    const { compression = 'none', keepsOldRecords = false, isConfirmed = false, hashesUnknownKeys = isConfirmed } = options
+    const { compression = 'none', audience } = options
+    const keepsOldRecords = options.keepsOldRecords === true || audience === 'test'
+    const hashesUnknownKeys = options.isConfirmed === true || audience === 'test'
     this.placement = state.placement
     this.partitionCount = state.partitionCount
     this.configs = state.configs
-    this.hasSchema = recordParts.some(part => state.parts[part]?.hasSchema)
     this.#check = check
     this.#options = options
     this.#state = state
     this.#checkLimits = createLimitCheck(state.configs, { client: check.usage.target.client, compression, keepsOldRecords })
     this.#mayHaveRules = Object.values(check.rules).some(mayHaveRules)
+    this.hasSchema = this.#mayHaveRules || recordParts.some(part => state.parts[part]?.hasSchema)
     this.#partitionRules = { placement: state.placement, partitionCount: state.partitionCount, hashesUnknownKeys }
   }
 
-  /** Throws if the topic does not exist, unless `newTopic` describes it. Whatever else cannot be read is not checked. */
+  /** Throws if the topic does not exist, unless the option `topic` describes it. Whatever else cannot be read is not checked. */
   static async open(check: WriteCheck, options: GateOptions): Promise<WriteGate> {
     const { client, topic } = check.usage.target
-    const { newTopic, audience, origin, source } = options
-    const partitionCount = newTopic?.partitionCount ?? (await client.topic(topic)).partitions.length
-    const knownConfigs = newTopic === undefined ? options.configs : newTopic.configs
-    const partOptions = { rejectsGuesses: audience !== 'script', origin }
-    const openPart = (part: Part) => (options.ignoresFormat === true ? undefined : PartCheck.open(check, part, partOptions))
+    const { audience, origin, source, format = 'encode' } = options
+    const partitionCount = options.topic?.partitionCount ?? (await client.topic(topic)).partitions.length
+    const partOptions = { rejectsGuesses: audience === 'user' || audience === 'agent', origin }
+    const openPart = (part: RecordPart) => (format === 'as-is' ? undefined : PartCheck.open(check, part, partOptions))
     const [configs, key, value, keys] = await Promise.all([
-      knownConfigs === undefined ? readTopicConfigs(client, topic) : knownConfigs,
+      options.topic === undefined ? readTopicConfigs(client, topic) : options.topic.configs,
       openPart('key'),
       openPart('value'),
       check.usage.describeKeys(partitionCount),
     ])
-    const encodesKeys = key?.encodesText(options.format ?? 'encode')
-    const rewritesKeys = source?.rewritesKeys || (encodesKeys && source?.records.some(it => isText(it.key)))
+    const rewritesKeys = source?.rewritesKeys || (key?.encodesText(format) && source?.records.some(it => isText(it.key)))
     const placement =
       options.placement ??
       choosePlacement({ keys: keys.sampledKeys, partitionCount }, { ...options, source: source && { ...source, rewritesKeys } })
@@ -156,16 +146,21 @@ export class WriteGate {
     const { partitioner } = this.placement
     const note =
       this.partitionCount === 1 ? 'The topic has only one partition.' : describePlacement(this.placement, this.#state.keys)
-    return {
-      partitioner,
-      isProven: this.#state.keys.provenPartitioner === partitioner,
-      note,
-    }
+    return { partitioner, isProven: this.#state.keys.provenPartitioner === partitioner, note }
   }
 
-  /** Returns a gate for the same write after the user has confirmed it. */
-  confirm(): WriteGate {
-    return new WriteGate(this.#check, { ...this.#options, isConfirmed: true }, this.#state)
+  /** Names the partitioner if the gate has had to choose among those of the topic's producers. */
+  findPartitionerNote({
+    key,
+    partition,
+  }: {
+    readonly key: unknown
+    readonly partition?: number | null | undefined
+  }): string | undefined {
+    const isChosen = (this.#options.partitioner ?? 'auto') === 'auto' && !this.placement.keepsPartitions
+    return isChosen && this.#state.keys.isMixed && key !== null && typeof partition !== 'number'
+      ? this.partitioning.note
+      : undefined
   }
 
   /** Says where the placement puts a key, even if a record names another partition. */
@@ -191,15 +186,14 @@ export class WriteGate {
     const checksKey = this.#state.parts.key?.isRelevant(record, this.#findHandling(record, 'key')) === true
     const checksValue = this.#state.parts.value?.isRelevant(record, this.#findHandling(record, 'value')) === true
     if (checksKey || checksValue || this.#mayHaveRules) return runSteps(this.#checkContent(record, checksKey, checksValue))
-    return this.#decide(record, record.translated ?? record, noFindings)
+    return this.#decide(record, record.translated ?? record)
   }
 
-  #findHandling({ formats }: CandidateRecord, part: Part): PartHandling {
+  #findHandling({ formats }: CandidateRecord, part: RecordPart): PartHandling {
     return formats?.[part] ?? this.#options.format ?? 'encode'
   }
 
   *#checkContent(record: CandidateRecord, checksKey: boolean, checksValue: boolean): Steps<Verdict> {
-    const { isConfirmed = false, audience } = this.#options
     let final: SerializedRecord = record.translated ?? record
     let encodedAs: string | undefined
     let formatRejection: Rejection | undefined
@@ -208,18 +202,17 @@ export class WriteGate {
       if (partCheck === undefined || !(part === 'key' ? checksKey : checksValue)) continue
       const result = yield* partCheck.check(record, this.#findHandling(record, part))
       if (result instanceof Rejection) {
-        const isWaived = (isConfirmed && result.canConfirm) || (audience === 'script' && result.code === 'format-guess')
-        if (!isWaived) formatRejection ??= result
+        if (this.#options.isConfirmed !== true || !result.canConfirm) formatRejection ??= result
       } else if (result !== undefined) {
         final = withEncodedPart(final, part, result)
         encodedAs = encodedAs === undefined || encodedAs === result.title ? result.title : `${encodedAs} and ${result.title}`
       }
     }
     const rulesRejection = this.#mayHaveRules ? yield* this.#checkRules(encodedAs === undefined ? record : final) : undefined
-    return rulesRejection ?? this.#decide(record, final, { encodedAs, formatRejection })
+    return rulesRejection ?? this.#decide(record, final, encodedAs, formatRejection)
   }
 
-  #decide(record: CandidateRecord, final: SerializedRecord, { encodedAs, formatRejection }: FormatFindings): Verdict {
+  #decide(record: CandidateRecord, final: SerializedRecord, encodedAs?: string, formatRejection?: Rejection): Verdict {
     const timestampMs = record.timestampMs !== undefined && record.timestampMs >= 0 ? record.timestampMs : undefined
     const partition = placeRecord(this.#partitionRules, final.key, record)
     // What no confirmation can overrule comes first, so that the user is not asked in vain.
@@ -231,10 +224,9 @@ export class WriteGate {
     return new Admitted(final, { topic: this.#check.usage.target.topic, timestampMs, partition, encodedAs })
   }
 
-  /** `location` says where the record is, such as `in line 3`. */
-  async admitOrThrow(record: CandidateRecord, location?: string): Promise<AdmittedRecord> {
+  async admitOrThrow(record: CandidateRecord): Promise<AdmittedRecord> {
     const verdict = await this.admit(record)
-    if (verdict instanceof Rejection) throw verdict.toError(location)
+    if (verdict instanceof Rejection) throw verdict.toError()
     return verdict
   }
 

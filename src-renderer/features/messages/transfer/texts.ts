@@ -129,7 +129,8 @@ export const texts = {
     correctFile: 'Correct the file to import it.',
     rejectionHints: {
       'no-such-partition': 'Under “Partitions”, choose “By key”, or add partitions to the topic.',
-      'unknown-partitioner': 'Under “Partitions”, choose “As in the file”, or select “Import rejected records anyway”.',
+      'unknown-partitioner':
+        'To partition by key, select “Import rejected records anyway”. If the topic has all of the file’s partitions, you can choose “As in the file” under “Partitions” instead.',
       retention: 'Clear “Keep the file’s timestamps”, or raise the topic’s retention.ms.',
       timestamp: 'Clear “Keep the file’s timestamps”, or change that setting of the topic.',
     } as Readonly<Partial<Record<RejectionCode, string>>>,

@@ -1,7 +1,8 @@
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { recordsCalls } from '../../../../src-main/contract/calls/records.ts'
 import { checkRequest } from '../../../../src-main/records/produce/write-check/check-request.ts'
 import { WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
+import { WriteGate } from '../../../../src-main/records/produce/write-check/write-gate.ts'
 import { createMetadataClient } from '../../../helpers/app/write-check.ts'
 import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 
@@ -79,4 +80,20 @@ it.each([
   })
   const typed = recordsCalls['records.checkWrite'].input.parse({ connection: 'local', topic: 't', ...fields })
   expect(await checkRequest(check, typed, 0)).toMatchObject(expected)
+})
+
+it('lets one confirmation cover an expired timestamp and a broken value', async () => {
+  const client = createMetadataClient(1, 10_000)
+  const sample = Array.from({ length: 20 }, () => ({ key: null, value: Buffer.from('{}'), headers: [] }))
+  const check = await WriteCheck.open({ client, topic: 't', registry: null, readSample: () => Promise.resolve([sample]) })
+  const topic = { partitionCount: 1, configs: { 'cleanup.policy': 'delete', 'retention.ms': '1000' } }
+  const open = WriteGate.open.bind(WriteGate)
+  const spy = vi.spyOn(WriteGate, 'open').mockImplementation((_check, options) => open(check, { ...options, topic }))
+  onTestFinished(() => spy.mockRestore())
+  const input = { connection: 'local', topic: 't', value: { encoding: 'text', text: '{' }, timestampMs: 5 }
+  const typed = recordsCalls['records.checkWrite'].input.parse(input)
+  expect(await checkRequest(check, typed, 0)).toMatchObject({
+    problem: null,
+    warnings: [{ part: 'value' }, { part: 'timestamp', text: expect.stringContaining('retention.ms') }],
+  })
 })

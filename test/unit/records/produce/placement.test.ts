@@ -9,8 +9,8 @@ import {
 import { Rejection } from '../../../../src-main/records/produce/write-check/rejection.ts'
 import { bulk } from '../../../helpers/project/bulk.ts'
 
-/** `streams` is Kafka Streams, which does not hash the window at the end of a key. The others without a hash are custom. */
-type Partitioner = PartitionerName | 'streams' | 'round-robin' | 'ranges'
+/** `streams` is Kafka Streams, which does not hash the window at the end of a key. `mixed` has producers of Java and librdkafka. The others are custom. */
+type Partitioner = PartitionerName | 'streams' | 'mixed' | 'round-robin' | 'ranges'
 
 interface Topic {
   readonly partitioner: Partitioner
@@ -38,6 +38,7 @@ function findPartition({ partitioner, partitionCount }: Topic, id: number): numb
   if (partitioner === 'round-robin') return id % partitionCount
   if (partitioner === 'ranges') return Math.floor(id / 4) % partitionCount
   const { key } = sampledKeys[id]!
+  if (partitioner === 'mixed') return partitionKey(id % 2 === 0 ? 'murmur2' : 'crc32', key, partitionCount)
   return partitioner === 'streams'
     ? partitionKey('murmur2', key.subarray(0, -8), partitionCount)
     : partitionKey(partitioner, key, partitionCount)
@@ -126,6 +127,27 @@ it('also does so for a key that the source’s sample has missed', () => {
 
 it('sends every key where the target’s producers would, if many keys show their partitioner', () => {
   expect(findViolations(({ target }) => target.ids.length >= manyKeys && !isCustom(target), followsTarget)).toEqual([])
+})
+
+it('keeps the keys of mixed producers in their partitions, and hashes new ones as one of those producers would', () => {
+  const violations = copies.filter(({ source, target }) => {
+    if (
+      source.partitioner === 'streams' ||
+      target.partitioner !== 'murmur2' ||
+      target.ids.length < manyKeys ||
+      target.partitionCount < 6
+    )
+      return false
+    const mixed = { ...target, partitioner: 'mixed' } as const
+    const listAllowed = (id: number) =>
+      (mixed.ids.includes(id) ? (['mixed'] as const) : (['murmur2', 'crc32'] as const)).map(partitioner =>
+        findPartition({ ...target, partitioner }, id),
+      )
+    return !runCopy({ source, target: mixed, isFromFile: false }).every((result, id) =>
+      listAllowed(id).includes(result as number),
+    )
+  })
+  expect(violations).toEqual([])
 })
 
 const isCustomTarget = ({ target }: Copy) => target.ids.length >= manyKeys && isCustom(target)

@@ -20,7 +20,7 @@ async function plan(value: string | Buffer, sample: readonly (string | Buffer)[]
 
 it('makes an agent pass broken JSON as bytes in a topic of JSON that has no schema', async () => {
   await expect(plan('not json {', repeat('{"n":1}'))).rejects.toMatchObject({
-    failure: { message: expect.stringContaining('not valid JSON'), hint: expect.stringContaining('valueBase64') },
+    failure: { message: expect.stringContaining('not valid JSON'), rejection: { code: 'format-guess' } },
   })
   expect(await plan(Buffer.from('not json {'), repeat('{"n":1}'))).toMatchObject({ warnings: [] })
   expect(await plan('{"other":2}', repeat('{"n":1}'))).toMatchObject({ warnings: [] })

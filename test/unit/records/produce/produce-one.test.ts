@@ -5,9 +5,12 @@ import { initProducerId } from '../../../../broker-core/kafka/protocol/messages/
 import { describeConfigs } from '../../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { readBatchHeader } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { contract } from '../../../../src-main/contract/contract.ts'
+import type { FailureError } from '../../../../src-main/contract/failure.ts'
 import { produceOne } from '../../../../src-main/records/produce/produce-one.ts'
+import { WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
+import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 import { scriptedCluster, zeroTopicId } from '../../../helpers/fakes/scripted-cluster.ts'
-import { openEmptyCheck } from '../../../helpers/app/write-check.ts'
+import { createMetadataClient, openEmptyCheck } from '../../../helpers/app/write-check.ts'
 
 /** Sends one record to a leader that responds to each attempt with one of these errors. Returns what the leader received. */
 async function sent(verdicts: readonly KafkaErrorName[], ofIdentity: KafkaErrorName = 'NONE') {
@@ -52,4 +55,26 @@ it('IDEM: a record that is sent again after a lost response has the same sequenc
 it('is sent without a sequence number if the user lacks the permission', async () => {
   const plain = { producerId: -1, baseSequence: -1 }
   expect(await sent([], 'CLUSTER_AUTHORIZATION_FAILED')).toEqual({ offset: 7, batches: [plain] })
+})
+
+it('names the latest version of a schema if a resent record fits only that', async () => {
+  const toVersion = (...names: string[]) => ({
+    id: names.length,
+    subject: 't-value',
+    version: names.length,
+    schema: JSON.stringify({ type: 'record', name: 'A', fields: names.map(name => ({ name, type: 'int' })) }),
+  })
+  const { url } = await mockRegistry([toVersion('a'), toVersion('a', 'b')])
+  const client = createMetadataClient()
+  const registry = { url, username: null, password: null }
+  const check = await WriteCheck.open({ client, topic: 't', registry, readSample: () => Promise.resolve([]) })
+  const envelope = { framing: 'confluent', id: { kind: 'id', value: '1' }, subject: 't-value', version: 1 }
+  const findHint = (text: string) => {
+    const value = { encoding: 'registry', text, envelope }
+    const request = contract['records.produce'].input.parse({ connection: 'local', topic: 't', value })
+    const options = { nowMs: () => 0, signal: new AbortController().signal, check }
+    return produceOne(client, request, options).catch((error: unknown) => (error as FailureError).failure.hint)
+  }
+  expect(await findHint('{"a":1,"b":2}')).toContain('fits version 2 of t-value')
+  expect(await findHint('{"a":1,"c":2}')).toBeUndefined()
 })

@@ -38,7 +38,7 @@ it.each(parts)('a %s keeps its schema id only if the target’s consumers would 
     ),
   )
   const origin = { topic: 'users', schemas: registrySchemas(toAddress(source.url)) }
-  const gate = await WriteGate.open(await openCheck(target.url, 't'), { audience: 'script', configs: null, origin })
+  const gate = await WriteGate.open(await openCheck(target.url, 't'), { audience: 'script', origin })
   for (const [at, { inTarget }] of cases.entries())
     for (const payload of payloads) {
       const code = await findRejection(gate, toRecord(part, frame(at + 1, payload)))
@@ -64,9 +64,9 @@ it.each(parts)('no option lets a %s skip a rule of its topic', async part => {
     const withSubject = await openCheck(url, `t${at}`)
     // This topic has no subject, so any serializer may write to it. Only its records show that there are rules.
     const withRecords = await openCheck(url, 'mirror', [toRecord(part, frame(at + 1))])
-    for (const options of [{}, { format: 'as-is' }, { isConfirmed: true }, { ignoresFormat: true }] as const)
+    for (const options of [{}, { format: 'as-is' }, { isConfirmed: true }, { audience: 'test' }] as const)
       for (const check of [withSubject, withRecords]) {
-        const gate = await WriteGate.open(check, { audience: 'script', configs: null, ...options })
+        const gate = await WriteGate.open(check, { audience: 'script', ...options })
         for (const { bytes, appliedRules } of [text, ...serialized]) {
           const isApplied = (rule: object) => appliedRules.some(it => JSON.stringify(it) === JSON.stringify(rule))
           const skipsRule = (check === withSubject || bytes === text.bytes) && !rules.every(isApplied)

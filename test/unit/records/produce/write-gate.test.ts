@@ -1,4 +1,3 @@
-import { crc32 } from 'node:zlib'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type PartitionerName, partitionKey } from '../../../../broker-core/kafka/records/key-partitioners.ts'
 import { registrySchemas } from '../../../../src-main/connections/registry/registry-schemas.ts'
@@ -6,6 +5,7 @@ import { placement } from '../../../../src-main/contract/partitioners.ts'
 import type { PartEncoder } from '../../../../src-main/formats/decoders/schemas/schema-encoders.ts'
 import { JsonIndex } from '../../../../src-main/formats/json/json-index.ts'
 import { Rejection } from '../../../../src-main/records/produce/write-check/rejection.ts'
+import type { TopicConfigs } from '../../../../src-main/records/produce/write-check/target-limits.ts'
 import { WriteCheck } from '../../../../src-main/records/produce/write-check/write-check.ts'
 import { type CandidateRecord, type GateOptions, WriteGate } from '../../../../src-main/records/produce/write-check/write-gate.ts'
 import { createMetadataClient } from '../../../helpers/app/write-check.ts'
@@ -25,7 +25,7 @@ async function openGate({ records = [], url, partitionCount = 1 }: Target, optio
   const client = createMetadataClient(partitionCount, nowMs)
   const readSample = () => (records === 'unreadable' ? Promise.reject(new Error('denied')) : Promise.resolve([records]))
   const check = await WriteCheck.open({ client, topic: 't', registry: url === undefined ? null : toAddress(url), readSample })
-  return await WriteGate.open(check, { audience: 'script', configs: null, ...options })
+  return await WriteGate.open(check, { audience: 'script', ...options })
 }
 
 const toRecord = (value: string | Uint8Array | null, key: string | Uint8Array | null = null, partition = 0) => ({
@@ -55,7 +55,7 @@ describe('after the first record of a schema', () => {
     const { url } = await mockRegistry([{ ...ownSubject, ...schema }, ...referenced])
     const client = createMetadataClient(1, nowMs)
     const check = await WriteCheck.open({ client, topic: 't', registry: toAddress(url), readSample: () => Promise.resolve([]) })
-    const gate = await WriteGate.open(check, { audience: 'script', configs: null })
+    const gate = await WriteGate.open(check, { audience: 'script' })
     const { value } = await gate.admitOrThrow(withValue(text))
     return { gate, check, value, checkFormat: vi.spyOn(await check.usage.openDecoding(), 'checkFormat') }
   }
@@ -93,7 +93,7 @@ describe('after the first record of a schema', () => {
     const { url } = await mockRegistry([{ ...ownSubject, ...toAvro(['int', 'string']) }, latest])
     const client = createMetadataClient(1, nowMs)
     const check = await WriteCheck.open({ client, topic: 't', registry: toAddress(url), readSample: () => Promise.resolve([]) })
-    const gate = await WriteGate.open(check, { audience: 'script', configs: null })
+    const gate = await WriteGate.open(check, { audience: 'script' })
     const search = vi.spyOn(check.encoders.value, 'tryEncodings')
     const outcomes = []
     for (const text of ['{"a":1}', '{"a":2}', '{"a":""}', '{"a":3}', '{"a":4}']) {
@@ -181,7 +181,7 @@ describe('formats', () => {
     const gate = await openGate({ records: avroRecords, url: (await mockRegistry([ownSubject])).url })
     for (let index = 0; index < 300; index += 1) await gate.admitOrThrow(withValue(framed(1, 2)))
     for (const poison of [framed(1, 0x80), framed(9, 2), '']) expect(await admitValue(gate, poison)).toBe('poison')
-    await expect(gate.admitOrThrow(withValue('{}'), 'in line 7')).rejects.toThrow(
+    expect(((await gate.admit(withValue('{}'))) as Rejection).toError('in line 7').message).toMatch(
       'the record in line 7 cannot be written: the value',
     )
   })
@@ -272,35 +272,32 @@ describe('formats', () => {
 })
 
 describe('schema ids from elsewhere', () => {
-  const fromFile = { origin: { topic: 'users', schemas: undefined } }
+  const fromFile = { origin: { schemas: undefined } }
+  const fromBundle = { origin: { topic: 'users', schemas: undefined } }
 
-  it('rejects the id of an unrelated topic, and an unknown one, if the source is unknown', async () => {
+  it('rejects the id of an unrelated topic, and an unknown one, if the source’s registry is unknown', async () => {
     const { url } = await mockRegistry([
       { ...ownSubject, subject: 'ships-value' },
       { id: 2, subject: 'users-value', version: 1, schema: toSchema('User', 'age') },
     ])
-    const gate = await openGate({ url }, fromFile)
+    const gate = await openGate({ url }, fromBundle)
     for (const id of [1, 3]) expect(await admitValue(gate, framed(id, 2))).toBe('foreign-schema-id')
     expect(await admitValue(gate, framed(2, 2))).toBe('000000000202')
     expect(await admitValue(gate, 'v', { key: framed(1, 0, 0, 2) })).toBe(toHex('v'))
-    const strict = await openGate({ url }, { origin: { ...fromFile.origin, requiresProof: true } })
+    const strict = await openGate({ url }, { origin: { ...fromBundle.origin, requiresProof: true } })
     expect(await admitValue(strict, framed(2, 2))).toBe('foreign-schema-id')
   })
 
-  it('accepts the id of an unrelated topic for an empty target if the line proves its schema', async () => {
+  it('judges the id in a file by its schema', async () => {
     const { url } = await mockRegistry([
       { ...ownSubject, subject: 'ships-value' },
       { id: 2, subject: 'boats-value', version: 1, schema: toSchema('Boat', 'n') },
     ])
-    const id = { kind: 'id', value: '1' }
-    const envelope = JSON.stringify({ framing: 'confluent', id, subject: 'ships-value', schemaCrc: crc32(ownSubject.schema) })
-    const alternatives = { key: undefined, value: { text: '{"n":1}', envelope } }
-    const line = { envelopes: { key: undefined, value: undefined, alternatives } }
     const empty = await openGate({ url }, fromFile)
-    expect(await admitValue(empty, framed(1, 2), line)).toBe('000000000102')
-    expect(await admitValue(empty, framed(2, 2), line)).toBe('foreign-schema-id')
-    const withJson = await openGate({ url, records: jsonRecords }, fromFile)
-    expect(await admitValue(withJson, framed(1, 2), line)).toBe('foreign-schema-id')
+    expect(await admitValue(empty, framed(1, 2))).toBe('000000000102')
+    for (const value of [framed(1, 2, 2), framed(3, 2)]) expect(await admitValue(empty, value)).toBe('foreign-schema-id')
+    for (const records of [jsonRecords, [toRecord(framed(2, 2))]])
+      expect(await admitValue(await openGate({ url, records }, fromFile), framed(1, 2))).toBe('foreign-schema-id')
   })
 
   it('accepts the id of an unrelated topic if the target’s records use its subject', async () => {
@@ -327,10 +324,10 @@ describe('topic configs', () => {
   const keepsOneDay = { 'cleanup.policy': 'delete', 'retention.ms': String(dayMs) }
   const old = { key: Buffer.from('k'), timestampMs: nowMs - 3 * dayMs }
 
-  it.each<[Partial<GateOptions>, Partial<CandidateRecord>, string]>([
+  it.each<[Partial<GateOptions> & { configs?: TopicConfigs }, Partial<CandidateRecord>, string]>([
     [{ configs: keepsOneDay }, old, 'retention'],
     [{ configs: keepsOneDay, isConfirmed: true }, old, 'retention'],
-    [{ newTopic: { partitionCount: 1, configs: keepsOneDay } }, old, 'retention'],
+    [{ configs: keepsOneDay, audience: 'test' }, old, '76'],
     [{ configs: keepsOneDay }, { timestampMs: -1 }, '76'],
     [{ configs: keepsOneDay, keepsOldRecords: true }, old, '76'],
     [{ configs: null }, old, '76'],
@@ -338,12 +335,14 @@ describe('topic configs', () => {
     [{ configs: { 'cleanup.policy': 'compact' } }, {}, 'missing-key'],
     [{ configs: { 'max.message.bytes': '100' } }, { key: Buffer.alloc(40, 'k') }, 'too-large'],
     [{}, { partition: 1 }, 'no-such-partition'],
-  ])('with %j judges %j', async (options, fields, expected) => {
-    expect(await admitValue(await openGate({}, options), 'v', fields)).toBe(expected)
+  ])('with %j judges %j', async ({ configs = null, ...options }, fields, expected) => {
+    const gate = await openGate({}, { topic: { partitionCount: 1, configs }, ...options })
+    expect(await admitValue(gate, 'v', fields)).toBe(expected)
   })
 
   it('limits the size of a record after encoding it', async () => {
-    const gate = await openGate({ url: (await mockRegistry([ownSubject])).url }, { configs: { 'max.message.bytes': '100' } })
+    const topic = { partitionCount: 1, configs: { 'max.message.bytes': '100' } }
+    const gate = await openGate({ url: (await mockRegistry([ownSubject])).url }, { topic })
     expect(await admitValue(gate, '{"n":1}'.padEnd(200))).toBe('000000000102')
   })
 })
@@ -413,6 +412,20 @@ describe('placement', () => {
     const unknown = await openGate(fill(keys, custom, 5))
     expect(await admitValue(unknown, 'v', { key })).toBe('unknown-partitioner')
     for (const gate of [proven, unknown]) expect(await gate.admit(toRecord('v', 'key-1', 2))).toMatchObject({ partition: 2 })
+  })
+
+  it('takes a new key among those of two known partitioners, and names the one that it uses', async () => {
+    const records = [...fill(keys.slice(0, 25), by('crc32'), 6).records, ...fill(keys.slice(25), by('murmur2'), 6).records]
+    const gate = await openGate({ partitionCount: 6, records })
+    const key = Buffer.from('new')
+    expect(await gate.admit({ ...withValue('v'), key })).toMatchObject({ partition: by('crc32')(key, 6) })
+    expect(gate.findPartitionerNote({ key })).toMatch(/other keys are partitioned with CRC32.*several partitioners/)
+    expect(gate.findPartitionerNote({ key, partition: 1 })).toBeUndefined()
+  })
+
+  it('names round-robin as a cause if no partitioner fits', async () => {
+    const gate = await openGate(fill(keys, key => keys.indexOf(key) % 6, 6))
+    await expect(gate.admitOrThrow({ ...withValue('v'), key: Buffer.from('new') })).rejects.toThrow('round-robin')
   })
 
   it('keeps a stored placement, whatever the target shows by now', async () => {
