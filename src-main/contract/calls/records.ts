@@ -247,7 +247,6 @@ const checkWrite = produceOneInput
   .pick({
     connection: true,
     topic: true,
-    timestampMs: true,
     partition: true,
     partitioner: true,
     key: true,

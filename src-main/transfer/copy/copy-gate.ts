@@ -277,10 +277,10 @@ export class CopyGate {
 }
 
 function toCopyError(rejection: Rejection, { record, partition }: SourceRecord): FailureError {
-  const { failure } = rejection.toError(`at offset ${record.offset} of partition ${partition}`)
+  const error = rejection.toError(`at offset ${record.offset} of partition ${partition}`)
+  if (rejection.code !== 'missing-key') return error
   // A copy cannot give a record a key.
-  const hint = rejection.code === 'missing-key' ? 'Skip such records, or copy to a topic that is not compacted.' : failure.hint
-  return new FailureError({ ...failure, hint })
+  return new FailureError({ ...error.failure, hint: 'Skip such records, or copy to a topic that is not compacted.' })
 }
 
 /** Says in which registry the records' schema ids have their meaning. */

@@ -46,7 +46,7 @@ it.each([
   ['a rounded id in a value', '{"id":9007199254740992}\n', [error('.id is 9007199254740992')]],
   ['a rounded id in a record', '{"value":{"id":9007199254740992}}\n', [error('.value.id is 9007199254740992')]],
   ['a rounded key', '{"key":9007199254740992,"value":1}\n', [error('.key is')]],
-  ['round numbers', '[1767225600123000000,6.022e23,1e+17]\n', ['=1767225600123000000', '=6.022e23', '=1e+17']],
+  ['round numbers', '[1767225600123000000,6.022e23,1e+17]\n', ['=[1767225600123000000,6.022e23,1e+17]']],
   ['a time in nanoseconds', '{"ns":1767225600123000000}\n', ['={"ns":1767225600123000000}']],
   ['a rounded header', '{"value":1,"headers":{"id":9007199254740992}}\n', [error('.headers.id is')]],
   ['a rounded payload', '{"key":"a","payload":[9007199254740992]}\n', [error('.payload[] is')]],

@@ -65,7 +65,7 @@ export class Rejection {
       code: kinds[code].failureCode,
       reason: 'RECORDS_REJECTED',
       message: location === undefined ? problem : `the record ${location} cannot be written: ${problem}`,
-      hint,
+      ...(hint !== undefined && { hint }),
       rejection: { code, canConfirm },
     })
   }

@@ -157,7 +157,7 @@ export class WriteGate {
     readonly key: unknown
     readonly partition?: number | null | undefined
   }): string | undefined {
-    const isChosen = (this.#options.partitioner ?? 'auto') === 'auto' && !this.placement.keepsPartitions
+    const isChosen = (this.#options.partitioner ?? 'auto') === 'auto' && this.#options.keepPartitions !== true
     return isChosen && this.#state.keys.isMixed && key !== null && typeof partition !== 'number'
       ? this.partitioning.note
       : undefined

@@ -64,7 +64,7 @@ it.each([
     'too few',
   ],
   ['an unreadable topic', 'unreadable', 'could not be read'],
-  ['two partitioners', [sample(60, id => by(id < 30 ? 'crc32' : 'murmur2')(id))], 'no single'],
+  ['two partitioners', [sample(60, id => by(id < 30 ? 'crc32' : 'murmur2')(id))], 'several partitioners'],
   ['a custom partitioner', [sample(60, id => id % 6)], 'no single'],
 ] as const)('proves nothing from %s', async (_, windows, note) => {
   expect((await openGate(windows, 6)).partitioning).toMatchObject({

@@ -226,7 +226,7 @@ describe('formats', () => {
   it('says how a line can name its type, and that works', async () => {
     const follow = async (gate: WriteGate, text: string, from: string, to: string) => {
       const { hint } = (await gate.admit(withValue(text))) as Rejection
-      const envelope = /"valueEnvelope": (.*)\.$/.exec(hint)?.[1]?.replace(from, to)
+      const envelope = /"valueEnvelope": (.*)\.$/.exec(hint ?? '')?.[1]?.replace(from, to)
       return await gate.admit({ ...withValue(text), envelopes: { key: undefined, value: envelope } })
     }
     const types = [toSchema('Paid', 'n'), toSchema('Sent', 'm')]
@@ -424,7 +424,7 @@ describe('placement', () => {
   })
 
   it('names round-robin as a cause if no partitioner fits', async () => {
-    const gate = await openGate(fill(keys, key => keys.indexOf(key) % 6, 6))
+    const gate = await openGate(fill(keys, key => keys.findIndex(it => it.equals(key)) % 6, 6))
     await expect(gate.admitOrThrow({ ...withValue('v'), key: Buffer.from('new') })).rejects.toThrow('round-robin')
   })
 
