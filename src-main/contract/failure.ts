@@ -36,6 +36,8 @@ export type FailureReason =
   | 'FILE_EXISTS'
   /** The file of an import can be read in more than one way. */
   | 'AMBIGUOUS_FILE'
+  /** The input may or may not be in Avro's JSON encoding. `isAvroJson` in the request settles it. */
+  | 'AMBIGUOUS_NOTATION'
   /** A column of an imported table mixes numbers or booleans with text. */
   | 'MIXED_COLUMN'
   /** The file of an import has no records of the selected topic, which is the target by default. */

@@ -81,6 +81,14 @@ it('offers to import a mixed column as text', async () => {
   await waitFor(() => expect(bridge.inputs('transfer.preview').at(-1)?.reading).toMatchObject({ mixedAsText: true }))
 })
 
+it('lets the user choose the notation of an ambiguous Avro file', async () => {
+  const failure = { code: 'BAD_INPUT', reason: 'AMBIGUOUS_NOTATION', message: 'the value in line 1 is ambiguous' } as const
+  const { user, bridge } = await renderImport('dump.jsonl', { ...buildPreview(null), problem: failure.message, failure })
+  await user.click(await screen.findByRole('combobox', { name: 'Notation' }))
+  await user.click(screen.getByRole('option', { name: /^Avro/ }))
+  await waitFor(() => expect(bridge.inputs('transfer.preview').at(-1)?.reading).toMatchObject({ isAvroJson: true }))
+})
+
 it("does not import the app's own table until its value is chosen", async () => {
   const { user, bridge } = await renderImport('table.csv', { ...buildPreview(null), needsValueChoice: true })
   const valueSelect = await screen.findByRole('combobox', { name: 'Value' })

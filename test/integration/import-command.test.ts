@@ -279,3 +279,30 @@ describe('produce', () => {
     expect(await produce(`nothing-${name}`, [...flags], '', { inputKind })).toMatchObject(failure(message))
   })
 })
+
+it('reads Avro’s JSON encoding, and has the user settle an ambiguous input', async () => {
+  const registry = cluster.schemaRegistryUrl ?? ''
+  const amount = { name: 'amount', type: ['null', { type: 'bytes', logicalType: 'decimal', precision: 10, scale: 2 }] }
+  const body = JSON.stringify({ schema: JSON.stringify({ type: 'record', name: 'Payment', fields: [amount] }) })
+  const headers = { 'content-type': 'application/json' }
+  await fetch(`${registry}/subjects/amounts-value/versions`, { method: 'POST', headers, body })
+  await cluster.createTopics(['amounts'])
+  const line = '{"amount":{"bytes":"12"}}'
+  const path = join(folder, 'amounts.jsonl')
+  writeFileSync(path, line)
+  const target = ['-b', cluster.bootstrap, '--registry', registry]
+  const importing = ['import', path, '--topic', 'amounts', '--whole-value', '--skip-refused', ...target]
+  const piping = ['produce', 'amounts', ...target]
+  const typing = [...piping, '--value', line]
+  for (const command of [importing, piping, typing, [...typing, '--subject', 'amounts-value'], [...typing, '--count', '1']]) {
+    expect(await runCli(command, line)).toEqual(failure('--avro-json yes'))
+    expect(await runCli([...command, '--avro-json', 'yes'], line)).toMatchObject({ status: 0 })
+  }
+  for (const command of [importing, typing])
+    expect(await runCli(command, 'y\n', { isInteractive: true })).toMatchObject({ status: 0 })
+  expect(await runCli(piping, `${line}\n{"amount":{"bytes":"\\u0007Ï"}}\n`)).toMatchObject({ status: 0 })
+  expect(await runCli(importing, 'n\n', { isInteractive: true })).toMatchObject({ status: 0 })
+  const { stdout } = await runCli(['browse', 'amounts', '--json', ...target])
+  const amounts = stdout.match(/(?<="amount":)[\d.]+/g)?.sort()
+  expect(amounts).toEqual(['12.00', ...Array.from({ length: 8 }, () => '125.94'), '19.99'])
+})

@@ -1,4 +1,5 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
+import { convertTypedRecord, tryConvertTypedRecord } from '../../records/produce/input-notation.ts'
 import { createProduceRuns } from '../../records/produce/produce-many.ts'
 import { produceOne } from '../../records/produce/produce-one.ts'
 import { checkRequest } from '../../records/produce/write-check/check-request.ts'
@@ -7,6 +8,9 @@ import { WriteCheck } from '../../records/produce/write-check/write-check.ts'
 import type { OpenSource } from './sources.ts'
 import { scanClientId, type WorkerContext } from './worker-context.ts'
 import { describeWriteSide } from './write-checks.ts'
+
+const chooseConverter = ({ isConfirmed }: { readonly isConfirmed?: boolean | undefined }): typeof convertTypedRecord =>
+  isConfirmed === true ? tryConvertTypedRecord : convertTypedRecord
 
 /** Handlers that produce typed and generated records. The caller checks whether writing is allowed, and passes absolute paths. */
 export function produceWorkerCalls(context: WorkerContext): Partial<Handlers> {
@@ -18,19 +22,21 @@ export function produceWorkerCalls(context: WorkerContext): Partial<Handlers> {
   return {
     async 'records.produce'(request, { signal }) {
       const cluster = await sources.open(request.connection)
-      return await produceOne(cluster.client, request, { nowMs: Date.now, signal, check: await openWriteCheck(request, cluster) })
+      const check = await openWriteCheck(request, cluster)
+      return await produceOne(cluster.client, await chooseConverter(request)(check, request), { nowMs: Date.now, signal, check })
     },
     async 'records.checkWrite'(request) {
       const check = await openWriteCheck(request, await sources.open(request.connection))
-      return await checkRequest(check, request, Date.now())
+      return await checkRequest(check, await tryConvertTypedRecord(check, request), Date.now())
     },
     async 'records.planWrite'(request) {
       const check = await openWriteCheck(request, await sources.open(request.connection))
-      return await planWrite(check, request, Date.now())
+      return await planWrite(check, await convertTypedRecord(check, request), Date.now())
     },
     'records.produceMany': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* (cluster) {
-        yield* produceRuns.start(cluster.client, request, signal, await openWriteCheck(request, cluster))
+        const check = await openWriteCheck(request, cluster)
+        yield* produceRuns.start(cluster.client, await chooseConverter(request)(check, request), signal, check)
       }),
     // Stops a `records.produceMany` run, or ends its open transaction.
     async 'records.endProduce'(request) {

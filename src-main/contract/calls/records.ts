@@ -211,6 +211,8 @@ export const produceOneInput = onTopic.extend({
   fillPlaceholders: z.boolean().optional(),
   /** False writes text as it is, even if the topic has a schema. Default: true. */
   encode: z.boolean().optional(),
+  /** Whether the key and value are in Avro's JSON encoding. Default: detected. */
+  isAvroJson: z.boolean().optional(),
   /** The user has seen the warnings of `records.checkWrite`, and wants the record written anyway. */
   isConfirmed: z.boolean().optional(),
 })
@@ -277,7 +279,7 @@ const plainPart = z.object({
 })
 
 const planWrite = produceOneInput
-  .pick({ connection: true, topic: true, partition: true, partitioner: true, headers: true, fillPlaceholders: true })
+  .pick({ connection: true, topic: true, partition: true, partitioner: true, headers: true, fillPlaceholders: true, isAvroJson: true })
   .extend({ key: plainPart, value: plainPart })
 
 /** `run` identifies one call of `records.produceMany`, which reports it in its progress items. */

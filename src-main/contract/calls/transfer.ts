@@ -100,6 +100,8 @@ export const importReading = z.object({
   totalRow: z.enum(['record', 'leave-out']).nullable().default(null),
   /** Whether a column that mixes numbers or booleans with text is imported as text, instead of being rejected. */
   mixedAsText: z.boolean().default(false),
+  /** Whether keys and values are in Avro's JSON encoding, whose bytes and decimals are Latin-1 strings. Default: detected. */
+  isAvroJson: z.boolean().optional(),
 })
 
 const wholeNumber = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)

@@ -3,6 +3,7 @@
 import { collectBatches } from '../../base/batches.ts'
 import { runSteps, type Steps, waitFor } from '../../base/steps.ts'
 import { withEnvelopeHeaders, encodePart } from '../../records/produce/encode-record.ts'
+import { InputNotation } from '../../records/produce/input-notation.ts'
 import { ProducedRanges } from '../../records/produce/produced-ranges.ts'
 import { createRecordFactory } from '../../records/produce/record-factory.ts'
 import type { EncodingChoice } from '../../records/produce/write-check/choose-encoding.ts'
@@ -28,6 +29,11 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
   const startMs = performance.now()
   const gates = await openGates(job)
   const completeRecord = createRecordCompleter(job, pipe)
+  const notation = await InputNotation.open(job.check, {
+    isAvroJson: request.reading?.isAvroJson,
+    encode: request.encode,
+    subjects: { value: pipe.subject },
+  })
   const rules = await rulesOfTopic(client, topic, gates.first.placement, signal)
   const batchBytesMax = readBatchLimit(gates.first.configs)
   const writer = await openWriter({ client, topic, rules, batchBytesMax, ratePerSecond: pipe.ratePerSecond ?? null, signal })
@@ -54,7 +60,9 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
 
   function* admit(read: PipedRecord): Steps<TransferredRecord> {
     const gate = yield* waitFor(gates.find(read))
-    const result = gate.admit(yield* completeRecord(read))
+    const record = notation.convert(read.record, read.line)
+    if (record instanceof Rejection) throw record.toError(`in line ${read.line}`)
+    const result = gate.admit(yield* completeRecord({ ...read, record }))
     const verdict = result instanceof Promise ? yield* waitFor(result) : result
     if (verdict instanceof Rejection) throw verdict.toError(`in line ${read.line}`)
     return { record: verdict, line: read.line }
@@ -67,7 +75,8 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
     // A record that waits for its turn would have an old time in its key or headers.
     const lengthMax = pipe.ratePerSecond === undefined ? undefined : 1
     try {
-      yield* collectBatches(readPipedRecords(input, { ...pipe, reading }), read => runSteps(admit(read)), lengthMax)
+      const batches = notation.observeBatches(readPipedRecords(input, { ...pipe, reading }))
+      yield* collectBatches(batches, read => runSteps(admit(read)), lengthMax)
     } catch (error) {
       inputError = { error }
     }

@@ -6,6 +6,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { KeyPartitioning } from '../../contract/partitioners.ts'
 import type { ImportPosition } from '../../contract/views/transfer.ts'
+import { InputNotation } from '../../records/produce/input-notation.ts'
 import { Rejection } from '../../records/produce/write-check/rejection.ts'
 import { hasCleanupPolicy } from '../../records/produce/write-check/target-limits.ts'
 import type { WriteCheck } from '../../records/produce/write-check/write-check.ts'
@@ -45,12 +46,14 @@ export class ImportPlan {
   encodedAs: string | undefined
   readonly #request: PlanRequest
   readonly #signal: AbortSignal
+  readonly #notation: InputNotation
   readonly #skippedByReason = new Map<string, number>()
   #hasKeys = false
   #firstTombstoneLine: number | undefined
   #timeWarning: string | undefined
 
-  private constructor({ request, signal }: ImportContext<PlanRequest>, survey: FileSurvey, gate: WriteGate) {
+  private constructor({ request, signal }: ImportContext<PlanRequest>, survey: FileSurvey, gate: WriteGate, notation: InputNotation) {
+    this.#notation = notation
     this.#request = request
     this.#signal = signal
     this.survey = survey
@@ -86,7 +89,10 @@ export class ImportPlan {
       ...(keepPartition !== undefined && { keepPartitions: keepPartition }),
       ...(continueFrom && { placement: readPlacement(continueFrom, { keepsPartitions: keepPartition !== false }) }),
     })
-    return new ImportPlan(context, survey, gate)
+    const isAvroJson = request.reading?.isAvroJson ?? (request.format === 'csv' ? false : undefined)
+    const notation = await InputNotation.open(check, { isAvroJson, encode: request.encode })
+    await notation.survey(survey.file, { bytesMax: options.bytesMax, signal })
+    return new ImportPlan(context, survey, gate, notation)
   }
 
   /** Yields the records as they are written; each call starts with the first. Throws at a rejected one, unless those are skipped. */
@@ -105,7 +111,9 @@ export class ImportPlan {
       return { record: verdict, line, bytes }
     }
     return collectBatches(source, read => {
-      const { key, value, headers, timestampMs, partition: sourcePartition } = read.record
+      const converted = this.#notation.convert(read.record, read.line)
+      if (converted instanceof Rejection) return accept(read, converted)
+      const { key, value, headers, timestampMs, partition: sourcePartition } = converted
       // The gate would encode a part that names its schema, whatever its `format`.
       const envelopes = this.#request.encode === false ? undefined : read.record.envelopes
       const verdict = this.gate.admit({ key, value, headers, timestampMs, sourcePartition, envelopes })
@@ -165,6 +173,7 @@ export class ImportPlan {
       ...(file.sourceTopics?.describeSkipped() ?? []),
       ...(isReordered ? ['The records are imported in the order of their offsets, which differs from that of the file.'] : []),
       ...[...this.#skippedByReason].map(([reason, count]) => `${plural(count, 'record')} left out because ${reason}.`),
+      ...(this.#notation.isAvroJson ? ['The file is read in Avro’s JSON encoding.'] : []),
       ...(this.encodedAs === undefined ? [] : [`The records are encoded as ${this.encodedAs}.`]),
       ...file.caveats().notes,
     ]

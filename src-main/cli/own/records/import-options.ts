@@ -9,6 +9,7 @@ import { formatQuotedList } from '../../../shared/text/lists.ts'
 import type { ImportJob } from '../../../transfer/import/import.ts'
 import { openRecordFile } from '../../../transfer/import/open-record-file.ts'
 import type { RecordFile } from '../../../transfer/import/record-file.ts'
+import { avroJsonOption } from './avro-json-option.ts'
 import { partitionerOption } from './partitioner-option.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
@@ -46,6 +47,7 @@ export const importOptions = {
     'total-row': oneOf(['record', 'leave-out'] as const, 'for a last row that looks like a total'),
     apostrophes: oneOf(['remove', 'keep'] as const, "for cells such as '=1+1"),
     'mixed-as-text': flag('for columns with both numbers and text, such as 12 and 12a'),
+    'avro-json': avroJsonOption,
     'date-order': oneOf(['day-first', 'month-first'] as const, 'for dates such as 03/04/2026'),
     'time-zone': text('ZONE', 'for times without a zone (default: the local one)'),
   }),

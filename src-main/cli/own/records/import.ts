@@ -17,6 +17,7 @@ import { announceDefaultTarget } from '../../connection/command-cluster.ts'
 import { NotRunningFailure } from '../../connection/control-client.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
+import { avroJsonAdvice, isAmbiguousNotation, withNotation } from './avro-json-option.ts'
 import { createTopicAdvice, listRegistryAdvice } from './produce-output.ts'
 import { chooseProgressIntervalMs, previewRowsMax } from './copy-output.ts'
 import {
@@ -44,9 +45,12 @@ export const importCommand = defineCommand({
       await rejectLostData(context, file)
       const cluster = await openClusterApi(context, [request.topic])
       if (cluster.isDefault) announceDefaultTarget(context)
-      const command = { ...context, cluster, file, request }
-      await (given['dry-run'] ? printPreview(command) : runImport(command))
+      await withNotation(context, isAvroJson => {
+        const command = { ...context, cluster, file, request: { ...request, reading: { ...request.reading, isAvroJson } } }
+        return given['dry-run'] ? printPreview(command) : runImport(command)
+      })
     } catch (error) {
+      if (isAmbiguousNotation(error)) throw reject(context, `${error.failure.message}.`, [avroJsonAdvice])
       if (io.signal.aborted && toFailure(error).code === 'CANCELLED') throw new CommandFailure(describeStop(undefined))
       if (!(error instanceof FailureError) || error.failure.code === 'READ_ONLY') throw error
       const { message, hint, reason, invalidBytes } = error.failure
@@ -135,6 +139,7 @@ const flagAdvice: Readonly<Partial<Record<RejectionCode, string>>> = {
 async function explainRejection(context: OpenImport, failure: Failure): Promise<Error> {
   const { cluster, file } = context
   const { code, message, hint, reason, rejection } = failure
+  if (reason === 'AMBIGUOUS_NOTATION') return new FailureError(failure)
   if (reason === 'SOURCE_TOPIC_REQUIRED') return reject(context, `${message}.`, ['Choose a topic with --source-topic.'])
   if (reason === 'MIXED_COLUMN')
     return reject(

@@ -2,6 +2,7 @@ import { topicName } from '../../../contract/calls/common.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
 import { flag, inGroup, oneOf, repeatableOption, text, typedInteger } from '../../shell/options.ts'
+import { avroJsonOption } from './avro-json-option.ts'
 import { schemaOptions } from './command-decoding.ts'
 import { partitionerOption } from './partitioner-option.ts'
 
@@ -15,6 +16,7 @@ export const produceOptions = {
   subject: text('NAME', "the subject of the value's schema, if the topic has several"),
   type: text('NAME', 'the Avro record or Protobuf message of the value, if the topic has several'),
   'no-encode': flag('write keys and values as they are, even if consumers cannot read them'),
+  'avro-json': avroJsonOption,
   registry: text('URL', schemaOptions.registry.help),
   ...inGroup('many records', {
     generate: flag("generate random values that match the topic's schema"),

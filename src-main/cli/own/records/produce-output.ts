@@ -2,6 +2,7 @@ import type { Failure, RejectionCode } from '../../../contract/failure.ts'
 import type { ProducedRange } from '../../../contract/views/records.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { CommandApi } from '../../connection/command-api.ts'
+import { avroJsonAdvice } from './avro-json-option.ts'
 import { formatSeekPosition } from '../../../shared/seek/seek-target.ts'
 
 /** What the brokers have acknowledged. `--json` prints this. */
@@ -67,6 +68,7 @@ export const listRegistryAdvice = ({ rejection }: Failure, { hasRegistry }: Pick
 export function listAdvice(failure: Failure, cluster: CommandApi): string[] {
   const { hint, reason, rejection, invalidBytes, kafkaError } = failure
   if (invalidBytes !== undefined) return ['Convert the input to UTF-8, for example with iconv.']
+  if (reason === 'AMBIGUOUS_NOTATION') return [avroJsonAdvice]
   if (reason === 'AMBIGUOUS_FILE') return ['Correct the line, or add --whole-value if each JSON object is a value.']
   if (kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return [createTopicAdvice]
   return [hint ?? [], listRegistryAdvice(failure, cluster), (rejection && flagAdvice[rejection.code]) ?? []].flat()

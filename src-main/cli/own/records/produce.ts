@@ -12,6 +12,7 @@ import { NotRunningFailure } from '../../connection/control-client.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { untilAborted } from '../../shell/input-lines.ts'
+import { withNotation } from './avro-json-option.ts'
 import { type ProduceArguments, type ProduceContext, parseProduceArguments, produceOptions } from './produce-options.ts'
 import { describeIncomplete, describeProduced, listAdvice, type ProduceResult } from './produce-output.ts'
 import { runStoppable } from './stoppable-run.ts'
@@ -52,7 +53,7 @@ async function runJob(job: ProduceJob): Promise<boolean> {
   const { readOnlyName } = job.cluster
   // The write guard would reject the records too, but only after the user has corrected them.
   if (readOnlyName !== undefined) throw readOnlyError(readOnlyName)
-  return await (job.readsInput ? produceInput(job) : produceArguments(job))
+  return await withNotation(job, isAvroJson => (job.readsInput ? produceInput : produceArguments)(job, isAvroJson))
 }
 
 function explainEnd(error: unknown, result: ProduceResult, cluster: CommandApi): unknown {
@@ -72,9 +73,9 @@ function explainEnd(error: unknown, result: ProduceResult, cluster: CommandApi):
 type TypedRecord = Omit<InputOf<'records.produceMany'>, 'connection' | 'count'>
 
 /** Resolves with false if it was stopped. */
-async function produceArguments(job: ProduceJob): Promise<boolean> {
+async function produceArguments(job: ProduceJob, isAvroJson: boolean | undefined): Promise<boolean> {
   const { given, io, cluster, onResult } = job
-  const { generate = [], ...record } = await createTypedRecord(job)
+  const { generate = [], ...record } = await createTypedRecord(job, isAvroJson)
   if (given.count !== undefined || generate.length > 0) return await produceMany(job, { ...record, generate })
   io.signal.throwIfAborted()
   try {
@@ -92,7 +93,7 @@ async function produceArguments(job: ProduceJob): Promise<boolean> {
 
 const certainRejections: ReadonlySet<string> = new Set(['BAD_INPUT', 'NOT_FOUND', 'READ_ONLY', 'REFUSED'])
 
-async function createTypedRecord({ given, cluster, topic, headers }: ProduceJob): Promise<TypedRecord> {
+async function createTypedRecord({ given, cluster, topic, headers }: ProduceJob, isAvroJson: boolean | undefined): Promise<TypedRecord> {
   const { key, value, subject, type } = given
   const toPart = (text: string | undefined) => (text === undefined ? null : { encoding: 'text' as const, text })
   const target = {
@@ -102,11 +103,12 @@ async function createTypedRecord({ given, cluster, topic, headers }: ProduceJob)
     headers: headers.map(({ name, text }) => ({ name, value: toPart(text) })),
   }
   if (!given.generate && subject === undefined && type === undefined)
-    return { ...target, key: toPart(key), value: toPart(value), encode: !given['no-encode'] }
+    return { ...target, key: toPart(key), value: toPart(value), encode: !given['no-encode'], isAvroJson }
   const plan = await cluster.call('records.planWrite', {
     ...target,
     key: { text: given.generate ? key : (key ?? null) },
     value: { text: value, subject, type },
+    isAvroJson,
     fillPlaceholders: true,
   })
   const generate = (['key', 'value'] as const).filter(part => plan[part]?.example !== undefined)
@@ -132,7 +134,7 @@ async function produceMany({ given, io, cluster, onResult }: ProduceJob, record:
 const wholeValue = { key: null, value: 'whole', headers: null, partition: null, timestamp: null } as const
 
 /** Resolves with false if it was stopped. */
-async function produceInput(job: ProduceJob): Promise<boolean> {
+async function produceInput(job: ProduceJob, isAvroJson: boolean | undefined): Promise<boolean> {
   const { given, io, cluster, topic, headers, onResult } = job
   const { key, partition, subject, type, format, rate: ratePerSecond } = given
   const run = randomUUID()
@@ -146,7 +148,7 @@ async function produceInput(job: ProduceJob): Promise<boolean> {
     keepPartition: given['keep-partitions'],
     keepTimestamp: given['keep-times'],
     encode: !given['no-encode'],
-    reading: { fields: given['whole-value'] ? wholeValue : null },
+    reading: { fields: given['whole-value'] ? wholeValue : null, isAvroJson },
   } as const
   const feedFailed = new AbortController()
   let last: TransferProgress | undefined

@@ -1,7 +1,7 @@
-// Avro's JSON encoding, which Apicurio's serializer writes with `apicurio.registry.avro.encoding=JSON`. It wraps each non-null union value
-// in the name of its branch, writes bytes as Latin-1, and ignores logical types. Values are converted to and from the binary encoding, so
-// that both are shown, searched and masked alike.
-import { LongNumber } from '../../json/exact-json.ts'
+// Avro's JSON encoding, which console consumers print, and Apicurio's serializer writes with `apicurio.registry.avro.encoding=JSON`. It
+// wraps each non-null union value in the name of its branch, writes bytes as Latin-1, and ignores logical types. Values are converted to
+// and from the binary encoding, so that both are shown, searched and masked alike.
+import { abbreviateJson, LongNumber, parseExactJson } from '../../json/exact-json.ts'
 import { isJsonText, openBrace, openBracket, quote, skipSpace } from '../../json/json-bytes.ts'
 import { describeJsonError, findJsonError } from '../../json/json-error.ts'
 import { type JsonTreeNode, parseJsonTree } from '../../json/json-tree.ts'
@@ -11,8 +11,8 @@ import { avroReader, readAvro } from './avro.ts'
 import { AvroCursor } from './avro-cursor.ts'
 import { AvroOutput } from './avro-output.ts'
 import { type AvroScalar, parsePlainScalar } from './avro-scalars.ts'
-import { type AvroRecord, type AvroType, type AvroUnion, branchName } from './avro-type.ts'
-import { writeAvroScalar } from './avro-write.ts'
+import { type AvroRecord, type AvroType, type AvroUnion, branchName, findBranchByShortName } from './avro-type.ts'
+import { writeAvro, writeAvroScalar } from './avro-write.ts'
 
 const closeBrace = 0x7d
 
@@ -53,21 +53,51 @@ export function avroJsonToBinary(type: AvroType, payload: Uint8Array): Uint8Arra
   if (root === undefined) throw new SchemaMismatch('Avro', 'it is nested too deeply')
   const out = new AvroOutput()
   try {
-    write(type, root, out)
+    write(type, root, { out })
   } catch (error) {
     throw new SchemaMismatch('Avro', `read as JSON, ${describeDecodeError(error as Error)}`)
   }
   return out.written()
 }
 
-function write(type: AvroType, node: JsonTreeNode, out: AvroOutput): void {
-  if (type.kind === 'union') return writeUnion(type, node, out)
-  if (type.kind === 'record') return writeRecord(type, readMembers(node), out)
-  if (type.kind === 'map') return writeBlock(type.values, [...readMembers(node)], out)
-  if (type.kind === 'array' && node.kind === 'array') return writeBlock(type.items, [...node.items.entries()], out)
+/** The text that another tool has printed, and its parts that may show whether it is in this encoding. */
+export interface PrintedAvro {
+  readonly text: string
+  readonly tags: { readonly union: AvroUnion; readonly index: number }[]
+  readonly byteStrings: { readonly type: AvroType; readonly text: string }[]
+}
+
+/**
+ * Like `avroJsonToBinary`, for a tool's output. That may come from an older schema, so a missing field gets its default, and a branch may
+ * be named without its namespace. Throws DecodeError, whose message has the faulty value.
+ */
+export function parsePrintedAvro(type: AvroType, text: string): PrintedAvro & { readonly binary: Uint8Array } {
+  const root = parseJsonTree(text)
+  if (root === undefined) throw new DecodeError('it is not JSON')
+  const out = new AvroOutput()
+  const printed: PrintedAvro = { text, tags: [], byteStrings: [] }
+  write(type, root, { out, printed })
+  return { ...printed, binary: out.written() }
+}
+
+interface Writer {
+  readonly out: AvroOutput
+  /** Missing for a record's payload, whose values may have to be masked, and so must not appear in errors. */
+  readonly printed?: PrintedAvro
+}
+
+const describeValue = ({ from, to }: JsonTreeNode, { printed }: Writer): string =>
+  printed === undefined ? 'the value' : abbreviateJson(parseExactJson(printed.text.slice(from, to)))
+
+function write(type: AvroType, node: JsonTreeNode, writer: Writer): void {
+  if (type.kind === 'union') return writeUnion(type, node, writer)
+  if (type.kind === 'record') return writeRecord(type, readMembers(node), writer)
+  if (type.kind === 'map') return writeBlock(type.values, [...readMembers(node)], writer)
+  if (type.kind === 'array' && node.kind === 'array') return writeBlock(type.items, [...node.items.entries()], writer)
   const scalar = parseScalar(type, node)
-  if (scalar === undefined) throw new DecodeError('the value does not fit its type')
-  writeAvroScalar(type, scalar, out)
+  if (scalar === undefined) throw new DecodeError(`${describeValue(node, writer)} does not fit its type`)
+  if (node.kind === 'string' && Buffer.isBuffer(scalar)) writer.printed?.byteStrings.push({ type, text: node.value })
+  writeAvroScalar(type, scalar, writer.out)
 }
 
 function readMembers(node: JsonTreeNode): Map<string, JsonTreeNode> {
@@ -77,42 +107,48 @@ function readMembers(node: JsonTreeNode): Map<string, JsonTreeNode> {
   return members
 }
 
-function writeChild(step: string | number, type: AvroType, node: JsonTreeNode | undefined, out: AvroOutput): void {
+function writeChild(step: string | number, type: AvroType, node: JsonTreeNode | undefined, writer: Writer): void {
   try {
     // Defaults apply only to fields that the producer's schema lacks.
     if (node === undefined) throw new DecodeError('the value is missing')
-    write(type, node, out)
+    write(type, node, writer)
   } catch (error) {
     throw prependStep(error, step, branchName(type))
   }
 }
 
-function writeRecord({ fields }: AvroRecord, members: Map<string, JsonTreeNode>, out: AvroOutput): void {
-  for (const { name, type } of fields) {
-    writeChild(name, type, members.get(name), out)
+function writeRecord(record: AvroRecord, members: Map<string, JsonTreeNode>, writer: Writer): void {
+  for (const field of record.fields) {
+    const { name, type } = field
+    const usesDefault = writer.printed !== undefined && !members.has(name) && field.fallback !== undefined
+    if (usesDefault) writer.out.bytes(writeAvro({ ...record, fields: [field] }, '{}'))
+    else writeChild(name, type, members.get(name), writer)
     members.delete(name)
   }
   const [unknownName] = members.keys()
   if (unknownName !== undefined) throw new DecodeError(`there is no field ${JSON.stringify(unknownName)}`)
 }
 
-function writeBlock(type: AvroType, entries: readonly (readonly [string | number, JsonTreeNode])[], out: AvroOutput): void {
-  if (entries.length > 0) out.long(entries.length)
+function writeBlock(type: AvroType, entries: readonly (readonly [string | number, JsonTreeNode])[], writer: Writer): void {
+  if (entries.length > 0) writer.out.long(entries.length)
   for (const [step, node] of entries) {
-    if (typeof step === 'string') out.text(step)
-    writeChild(step, type, node, out)
+    if (typeof step === 'string') writer.out.text(step)
+    writeChild(step, type, node, writer)
   }
-  out.long(0)
+  writer.out.long(0)
 }
 
-function writeUnion({ branches }: AvroUnion, node: JsonTreeNode, out: AvroOutput): void {
+function writeUnion(union: AvroUnion, node: JsonTreeNode, writer: Writer): void {
+  const { branches } = union
   const member = node.kind === 'object' && node.members.length === 1 ? node.members[0] : undefined
   const name = node.kind === 'word' && node.value === 'null' ? 'null' : member?.name
-  const index = branches.findIndex(branch => branchName(branch) === name)
+  let index = branches.findIndex(branch => branchName(branch) === name)
+  if (index < 0 && writer.printed !== undefined) index = findBranchByShortName(branches, name)
   const branch = branches[index]
-  if (branch === undefined) throw new DecodeError(`the value must name one of the types ${branches.map(branchName).join(', ')}`)
-  out.long(index)
-  write(branch, member?.value ?? node, out)
+  if (branch === undefined) throw new DecodeError(`${describeValue(node, writer)} must name one of the types ${branches.map(branchName).join(', ')}`)
+  if (member !== undefined) writer.printed?.tags.push({ union, index })
+  writer.out.long(index)
+  write(branch, member?.value ?? node, writer)
 }
 
 function parseScalar(type: AvroType, node: JsonTreeNode): AvroScalar | undefined {

@@ -81,3 +81,10 @@ export const branchName = (type: AvroType): string => avroName(type) ?? type.kin
 export const namespaceOf = (fullName: string): string => fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
 
 export const shortNameOf = (fullName: string): string => fullName.slice(fullName.lastIndexOf('.') + 1)
+
+/** Returns the index of the only branch with this name after its namespace, which kcat leaves out. Otherwise returns -1. */
+export function findBranchByShortName(branches: readonly AvroType[], name: string | undefined): number {
+  const hasName = (branch: AvroType): boolean => shortNameOf(branchName(branch)) === name
+  const index = branches.findIndex(hasName)
+  return index === branches.findLastIndex(hasName) ? index : -1
+}

@@ -14,6 +14,8 @@ import { AvroOutput } from './avro-output.ts'
 import { parsePlainScalar, parseLogicalScalar, type AvroScalar } from './avro-scalars.ts'
 import {
   branchName,
+  findBranchByShortName,
+  shortNameOf,
   type AvroArray,
   type AvroField,
   type AvroMap,
@@ -296,16 +298,32 @@ function compileUnion({ branches }: AvroUnion): Write {
   const arrayWriters = selectWriters(it => it.kind === 'array')
   const objectWriters = selectWriters(it => it.kind === 'record' || it.kind === 'map')
   const branchNames = branches.map(branchName)
+  const indexesByName = new Map([
+    ...branchNames.map(shortNameOf).map(name => [name, findBranchByShortName(branches, name)] as const),
+    ...branchNames.map((name, index) => [name, index] as const),
+  ])
   const fitsNoBranch = `fits none of the types ${branchNames.join(', ')}`
+  const hasMap = branches.some(it => it.kind === 'map')
+  const fieldNames = new Set(branches.flatMap(it => (it.kind === 'record' ? it.fields.map(field => field.name) : [])))
 
-  /** Writes a value that names its branch, as in `{"long": 5}`. Returns false if it names no branch, or does not fit that branch. */
-  function tryWriteNamedBranch(node: number, writer: Writer): boolean {
+  /** An object may name its branch, as in `{"long": 5}`, or be the value of a record or map. */
+  function writeObject(node: number, writer: Writer): void {
     const { json } = writer
-    const name = json.firstChild(node)
-    const writeBranch = name < json.next(node) ? branchWriters[branchNames.indexOf(json.toScalar(name) as string)] : undefined
-    if (writeBranch === undefined) return false
-    const values = [...json.listMembers(node).values()]
-    return values.length === 1 && tryWrite(writeBranch, values[0] as number, writer)
+    const nameNode = json.firstChild(node)
+    const name = nameNode < json.next(node) ? (json.toScalar(nameNode) as string) : ''
+    const index = indexesByName.get(name) ?? -1
+    const values = index < 0 ? [] : [...json.listMembers(node).values()]
+    const [value] = values
+    if (value === undefined || values.length > 1) return writeFirstFitting(objectWriters, node, writer)
+    const writeBranch = branchWriters[index] as Write
+    // A short name comes last, because we show a map with such a key without naming its branch.
+    const isFullName = branchNames[index] === name
+    if (!fieldNames.has(name) && !hasMap) return writeBranch(value, writer)
+    if (isFullName && tryWrite(writeBranch, value, writer)) return
+    if (objectWriters.some(it => tryWrite(it, node, writer))) return
+    // Unless the name is also that of a field, the fault is in the value.
+    if (!fieldNames.has(name)) return writeBranch(value, writer)
+    if (isFullName || !tryWrite(writeBranch, value, writer)) writeFirstFitting(objectWriters, node, writer)
   }
 
   /** For a JSON array or object that does not name its branch. */
@@ -318,7 +336,7 @@ function compileUnion({ branches }: AvroUnion): Write {
   return (node, writer) => {
     const { json } = writer
     if (json.isArray(node)) return writeFirstFitting(arrayWriters, node, writer)
-    if (json.isObject(node)) return tryWriteNamedBranch(node, writer) ? undefined : writeFirstFitting(objectWriters, node, writer)
+    if (json.isObject(node)) return writeObject(node, writer)
     const index = findScalarBranch(branches, json.toScalar(node) as ExactJson)
     if (index !== undefined) return (branchWriters[index] as Write)(node, writer)
     // A union such as ["null", "long"] still tries its one non-null branch, whose error message is more specific.

@@ -4,7 +4,7 @@
 import type { LocalSchema, SchemaFolderView } from '../../../contract/views/app.ts'
 import { readAvroFiles, detectType, type AvroFileSchema, classifyFiles, type SchemaFile } from './schema-files.ts'
 import { avroFingerprint, canonicalForm, singleObjectFingerprint } from '../avro/avro-fingerprint.ts'
-import { writeAvro } from '../avro/avro-write.ts'
+import { writeUnambiguousAvro } from '../avro/avro-notation.ts'
 import { readAvro, locateAvroFields } from '../avro/avro.ts'
 import type { Decoder } from '../decoder.ts'
 import { json } from '../json.ts'
@@ -122,7 +122,7 @@ function createAvroSchema(schema: AvroFileSchema): FolderSchema {
     part: isMain ? part : null,
     decoder,
     fingerprint,
-    encode: text => writeAvro(type, text),
+    encode: text => writeUnambiguousAvro(type, text),
   }
 }
 

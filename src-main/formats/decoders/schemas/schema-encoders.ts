@@ -7,8 +7,8 @@ import { minifyJson } from '../../../shared/json/json-scanner.ts'
 import { isCompactJson } from '../../json/json-bytes.ts'
 import { AvroCursor } from '../avro/avro-cursor.ts'
 import { binaryToAvroJson } from '../avro/avro-json.ts'
+import { writeUnambiguousAvro } from '../avro/avro-notation.ts'
 import type { AvroType } from '../avro/avro-type.ts'
-import { writeAvro } from '../avro/avro-write.ts'
 import { SchemaMismatch } from '../decoder.ts'
 import { parseRegisteredMessages, type RegisteredMessages } from '../protobuf/protobuf-typed.ts'
 import { acceptsMember, writeProtobuf } from '../protobuf/protobuf-write.ts'
@@ -86,11 +86,11 @@ function createJsonWriter({ schema, references }: RegisteredSchema): WritePayloa
 }
 
 function createAvroWriter({ framing }: Envelope, type: AvroType): WritePayload {
-  if (framing === 'apicurio-json') return (text, onDoubt, wrap) => wrap(binaryToAvroJson(type, writeAvro(type, text, onDoubt)))
+  if (framing === 'apicurio-json') return (text, onDoubt, wrap) => wrap(binaryToAvroJson(type, writeUnambiguousAvro(type, text, onDoubt)))
   // If the whole schema is `"bytes"`, all serializers except that of AWS Glue omit Avro's length before the bytes.
   const omitsLength = type.kind === 'bytes' && framing !== 'glue'
-  if (omitsLength) return (text, onDoubt, wrap) => wrap(withoutLength(writeAvro(type, text, onDoubt)))
-  return (text, onDoubt, wrap) => writeAvro(type, text, onDoubt, wrap)
+  if (omitsLength) return (text, onDoubt, wrap) => wrap(withoutLength(writeUnambiguousAvro(type, text, onDoubt)))
+  return (text, onDoubt, wrap) => writeUnambiguousAvro(type, text, onDoubt, wrap)
 }
 
 function withoutLength(bytes: Uint8Array): Uint8Array {

@@ -31,6 +31,7 @@ export function ImportChoices(props: ChoicesProps) {
         {format !== 'text' && fields !== null && <FieldChoices {...props} fields={fields} />}
         {/* For CSV, the encoding is in the next row, among the other CSV options. */}
         {format !== 'csv' && <EncodingSelect encoding={encoding} onChange={onChange} />}
+        <NotationSelect {...props} />
       </div>
       {format === 'csv' && <CsvChoices {...props} />}
       <RowOptions {...props} />
@@ -47,6 +48,25 @@ const Labelled = ({ label, children }: { readonly label: string; readonly childr
     {children}
   </div>
 )
+
+const notations = (['auto', 'avro', 'plain'] as const).map(value => ({ value, ...words.notations[value] }))
+
+/** Appears if the file may or may not be in Avro's JSON encoding, and stays once the user has chosen. */
+function NotationSelect({ preview: { reading, failure }, onChange }: ChoicesProps) {
+  const { isAvroJson } = reading
+  if (isAvroJson === undefined && failure?.reason !== 'AMBIGUOUS_NOTATION') return null
+  const chosen = isAvroJson === true ? 'avro' : 'plain'
+  return (
+    <Labelled label={words.notation}>
+      <Select
+        label={words.notation}
+        value={isAvroJson === undefined ? 'auto' : chosen}
+        options={notations}
+        onChange={notation => onChange({ isAvroJson: notation === 'auto' ? undefined : notation === 'avro' })}
+      />
+    </Labelled>
+  )
+}
 
 const encodings: readonly SelectOption<NonNullable<ImportParseOptions['encoding']>>[] = [
   { value: 'utf-8', label: 'UTF-8' },

@@ -111,6 +111,12 @@ export const texts = {
     },
     separator: 'Separator',
     separators: { commas: 'Commas', semicolons: 'Semicolons', tabs: 'Tabs', bars: 'Pipes' },
+    notation: 'Notation',
+    notations: {
+      auto: { label: 'Detect' },
+      avro: { label: 'Avro’s JSON encoding', hint: 'from kafka-avro-console-consumer or kcat' },
+      plain: { label: 'Plain JSON', hint: 'decimals are numbers' },
+    },
     dates: 'Dates',
     dateOrders: { auto: 'Detect', dayFirst: 'Day first', monthFirst: 'Month first' },
     hasNames: 'The first row contains the column names',
