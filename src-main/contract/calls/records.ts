@@ -279,7 +279,15 @@ const plainPart = z.object({
 })
 
 const planWrite = produceOneInput
-  .pick({ connection: true, topic: true, partition: true, partitioner: true, headers: true, fillPlaceholders: true, isAvroJson: true })
+  .pick({
+    connection: true,
+    topic: true,
+    partition: true,
+    partitioner: true,
+    headers: true,
+    fillPlaceholders: true,
+    isAvroJson: true,
+  })
   .extend({ key: plainPart, value: plainPart })
 
 /** `run` identifies one call of `records.produceMany`, which reports it in its progress items. */

@@ -139,7 +139,8 @@ export class InputNotation {
     if (isSettled && !this.#mayShowAvroJson(part, text)) return text
     const evidence = this.#findEvidence(part, text)
     if (evidence === undefined || evidence.fits === 'same') return text
-    if (evidence.fits === 'avro') throw createAmbiguity(part, line, 'is in Avro’s JSON encoding, but the input began as plain JSON')
+    if (evidence.fits === 'avro')
+      throw createAmbiguity(part, line, 'is in Avro’s JSON encoding, but the input began as plain JSON')
     if (isAmbiguous(evidence) || (!isSettled && this.#mayBeAvroJson))
       throw createAmbiguity(part, line, `has an ambiguous notation: ${evidence.example}`)
     this.#isAvroJson = false

@@ -52,7 +52,12 @@ export class ImportPlan {
   #firstTombstoneLine: number | undefined
   #timeWarning: string | undefined
 
-  private constructor({ request, signal }: ImportContext<PlanRequest>, survey: FileSurvey, gate: WriteGate, notation: InputNotation) {
+  private constructor(
+    { request, signal }: ImportContext<PlanRequest>,
+    survey: FileSurvey,
+    gate: WriteGate,
+    notation: InputNotation,
+  ) {
     this.#notation = notation
     this.#request = request
     this.#signal = signal

@@ -93,7 +93,10 @@ async function produceArguments(job: ProduceJob, isAvroJson: boolean | undefined
 
 const certainRejections: ReadonlySet<string> = new Set(['BAD_INPUT', 'NOT_FOUND', 'READ_ONLY', 'REFUSED'])
 
-async function createTypedRecord({ given, cluster, topic, headers }: ProduceJob, isAvroJson: boolean | undefined): Promise<TypedRecord> {
+async function createTypedRecord(
+  { given, cluster, topic, headers }: ProduceJob,
+  isAvroJson: boolean | undefined,
+): Promise<TypedRecord> {
   const { key, value, subject, type } = given
   const toPart = (text: string | undefined) => (text === undefined ? null : { encoding: 'text' as const, text })
   const target = {

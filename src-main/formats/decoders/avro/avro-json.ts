@@ -145,7 +145,8 @@ function writeUnion(union: AvroUnion, node: JsonTreeNode, writer: Writer): void 
   let index = branches.findIndex(branch => branchName(branch) === name)
   if (index < 0 && writer.printed !== undefined) index = findBranchByShortName(branches, name)
   const branch = branches[index]
-  if (branch === undefined) throw new DecodeError(`${describeValue(node, writer)} must name one of the types ${branches.map(branchName).join(', ')}`)
+  if (branch === undefined)
+    throw new DecodeError(`${describeValue(node, writer)} must name one of the types ${branches.map(branchName).join(', ')}`)
   if (member !== undefined) writer.printed?.tags.push({ union, index })
   writer.out.long(index)
   write(branch, member?.value ?? node, writer)

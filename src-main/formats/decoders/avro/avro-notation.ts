@@ -48,7 +48,8 @@ const analyseSchema = oncePer((root: AvroType) => {
   const branches = types.flatMap(type => (type.kind === 'union' ? type.branches : []))
   const fields = types.flatMap(type => (type.kind === 'record' ? type.fields : []))
   const bytesNames = [...branches.filter(isBytes).map(branchName), ...fields.filter(it => isBytes(it.type)).map(it => it.name)]
-  const hasUnnamedBytes = isBytes(root) || types.some(it => (it.kind === 'array' || it.kind === 'map') && listChildren(it).some(isBytes))
+  const hasUnnamedBytes =
+    isBytes(root) || types.some(it => (it.kind === 'array' || it.kind === 'map') && listChildren(it).some(isBytes))
   return {
     hasBytes: types.some(isBytes),
     byteStringPattern: new RegExp(hasUnnamedBytes ? '"' : `${toMemberPattern(bytesNames)}"`),

@@ -86,7 +86,8 @@ function createJsonWriter({ schema, references }: RegisteredSchema): WritePayloa
 }
 
 function createAvroWriter({ framing }: Envelope, type: AvroType): WritePayload {
-  if (framing === 'apicurio-json') return (text, onDoubt, wrap) => wrap(binaryToAvroJson(type, writeUnambiguousAvro(type, text, onDoubt)))
+  if (framing === 'apicurio-json')
+    return (text, onDoubt, wrap) => wrap(binaryToAvroJson(type, writeUnambiguousAvro(type, text, onDoubt)))
   // If the whole schema is `"bytes"`, all serializers except that of AWS Glue omit Avro's length before the bytes.
   const omitsLength = type.kind === 'bytes' && framing !== 'glue'
   if (omitsLength) return (text, onDoubt, wrap) => wrap(withoutLength(writeUnambiguousAvro(type, text, onDoubt)))
