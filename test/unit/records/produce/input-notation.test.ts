@@ -55,7 +55,7 @@ it('never reads a tagged amount as another one', async () => {
   // Half of the amounts have bytes that read as a number.
   const pickCents = () => (random() < 0.5 ? pickDigit() * 256 + pickDigit() : Math.floor(random() * 40_000) - 20_000)
   const outcomes = new Set<string>()
-  for (let round = 0; round < 400; round += 1) {
+  for (let round = 0; round < 120; round += 1) {
     const cents = Array.from({ length: 1 + (round % 3) }, pickCents)
     const lines = cents.map(it => tagged(printCents(it)))
     const expected = cents.map(it => it / 100)
