@@ -3,6 +3,7 @@
 import { collectBatches } from '../../base/batches.ts'
 import { runSteps, type Steps, waitFor } from '../../base/steps.ts'
 import { withEnvelopeHeaders, encodePart } from '../../records/produce/encode-record.ts'
+import { InputNotation } from '../../records/produce/input-notation.ts'
 import { ProducedRanges } from '../../records/produce/produced-ranges.ts'
 import { createRecordFactory } from '../../records/produce/record-factory.ts'
 import type { EncodingChoice } from '../../records/produce/write-check/choose-encoding.ts'
@@ -29,6 +30,11 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
   const startMs = performance.now()
   const gates = await openGates(job)
   const completeRecord = createRecordCompleter(job, pipe)
+  const notation = await InputNotation.open(job.check, {
+    isAvroJson: request.reading?.isAvroJson,
+    encode: request.encode,
+    subjects: { value: pipe.subject },
+  })
   const rules = await rulesOfTopic(client, topic, gates.text.placement, signal)
   const batchBytesMax = readBatchLimit(gates.text.configs)
   const writer = await openWriter({ client, topic, rules, batchBytesMax, ratePerSecond: pipe.ratePerSecond ?? null, signal })
@@ -57,7 +63,9 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
 
   function* admit(read: PipedRecord): Steps<TransferredRecord> {
     const gate = read.hasRawBytes ? gates.raw : gates.text
-    const candidate = yield* completeRecord(read)
+    const record = notation.convert(read.record, read.line)
+    if (record instanceof Rejection) throw record.toError(`in line ${read.line}`)
+    const candidate = yield* completeRecord({ ...read, record })
     partitionerNote ??= gate.findPartitionerNote(candidate)
     const result = gate.admit(candidate)
     const verdict = result instanceof Promise ? yield* waitFor(result) : result
@@ -73,7 +81,8 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
     const lengthMax = pipe.ratePerSecond === undefined ? undefined : 1
     const options = { ...pipe, reading, encode: request.encode }
     try {
-      yield* collectBatches(readPipedRecords(input, options), read => runSteps(admit(read)), lengthMax)
+      const batches = notation.observeBatches(readPipedRecords(input, options))
+      yield* collectBatches(batches, read => runSteps(admit(read)), lengthMax)
     } catch (error) {
       inputError = { error }
     }
