@@ -304,6 +304,6 @@ it('reads Avro’s JSON encoding, and has the user settle an ambiguous input', a
   expect(await runCli(piping, `${line}\n{"amount":{"bytes":"\\u0007Ï"}}\n`)).toMatchObject({ status: 0 })
   expect(await runCli(importing, 'n\n', { isInteractive: true })).toMatchObject({ status: 0 })
   const { stdout } = await runCli(['browse', 'amounts', '--json', ...target])
-  const amounts = stdout.match(/(?<="amount":)[\d.]+/g)?.sort()
+  const amounts = stdout.match(/(?<=\\"amount\\":)[\d.]+/g)?.sort()
   expect(amounts).toEqual(['12.00', ...Array.from({ length: 8 }, () => '125.94'), '19.99'])
 })
