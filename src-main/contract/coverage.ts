@@ -39,6 +39,12 @@ export interface Gap extends InTopicSet {
   readonly message: string
   /** Marks a `limit` that the request states, or the default of such a limit, as opposed to an interruption or an internal cap. */
   readonly isStated?: true
+  /** Marks records that any consumer of a healthy topic would miss too: they have expired, or lie beyond the last stable offset. */
+  readonly isRoutine?: true
+  /** The offsets that an open transaction hides from a scan. `toOffset` is exclusive. */
+  readonly hidden?: readonly { readonly partition: number; readonly fromOffset: number; readonly toOffset: number }[]
+  /** What to do, as sentences, if the reason alone does not tell. */
+  readonly advice?: string
 }
 
 export const fullCoverage: Coverage = { gaps: [] }
@@ -50,11 +56,12 @@ export const isFailedRead = ({ reason }: Gap): boolean => reason === 'unreachabl
 const isPoisonGap = ({ reason }: Gap): boolean => reason === 'undecodable' || reason === 'filter-failed'
 
 /** Returns the gaps that make a command or an MCP tool fail, because something that was selected is missing from its result. */
-export const findFailingGaps = ({ gaps }: Coverage): Gap[] => gaps.filter(gap => gap.isStated !== true && !isPoisonGap(gap))
+export const findFailingGaps = ({ gaps }: Coverage): Gap[] =>
+  gaps.filter(gap => gap.isStated !== true && gap.isRoutine !== true && !isPoisonGap(gap))
 
 /** Whether gaps with this reason have the same cause only if they also have the same `detail`. */
 export const hasCauseInDetail = ({ reason }: Gap): boolean =>
-  ['unreachable', 'unmaskable', 'limit', 'group', 'topic'].includes(reason)
+  ['unreachable', 'open-transaction', 'unmaskable', 'limit', 'group', 'topic'].includes(reason)
 
 const similarGapsMax = 3
 
@@ -62,7 +69,7 @@ const similarGapsMax = 3
 function describeCause(gap: Gap, topic: string): string {
   const detail = hasCauseInDetail(gap) ? (gap.detail ?? '') : ''
   const general = detail.endsWith(` ${topic}`) ? detail.slice(0, -topic.length) : detail
-  return `${gap.reason} ${general.replaceAll(/[\d,]/g, '')}`
+  return `${gap.reason} ${gap.isRoutine} ${general.replaceAll(/[\d,]/g, '')}`
 }
 
 /** Returns the gaps' messages. A cause that affects many topics, such as a broker that is down, gets only one. */
@@ -86,6 +93,8 @@ export function listGaps({ gaps }: Coverage): string[] {
 }
 
 export const listFailingGaps = (coverage: Coverage): string[] => listGaps({ gaps: findFailingGaps(coverage) })
+
+export const listRoutineGaps = ({ gaps }: Coverage): string[] => listGaps({ gaps: gaps.filter(gap => gap.isRoutine) })
 
 export const toSentence = (clause: string): string =>
   `${clause.slice(0, 1).toUpperCase()}${clause.slice(1)}${/[.?]$/.test(clause) ? '' : '.'}`

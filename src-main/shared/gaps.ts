@@ -6,13 +6,16 @@ import { inTopic, type PartitionInSet, toPartitionId } from '../contract/topic-s
 type GapFields = Omit<Gap, 'message'>
 
 export function createGap(reason: GapReason, given: Partial<Omit<GapFields, 'reason'>>): Gap {
-  const { topic, partitions = [], records = null, detail = null, isStated } = given
+  const { topic, partitions = [], records = null, detail = null, isStated, isRoutine, hidden, advice } = given
   const fields = {
     reason,
     partitions: [...new Set(partitions)].sort((a, b) => a - b),
     records,
     detail,
     ...(isStated && { isStated }),
+    ...(isRoutine && { isRoutine }),
+    ...(hidden && { hidden }),
+    ...(advice !== undefined && { advice }),
   }
   const message = describeGap(fields)
   return topic === undefined ? { ...fields, message } : { topic, ...fields, message: `in ${topic}, ${message}` }
@@ -28,7 +31,7 @@ function describeGap({ reason, partitions, records, detail }: GapFields): string
     case 'throttled':
       return `${where} could not be read, because a quota is throttling this client`
     case 'open-transaction':
-      return `an open transaction is holding back ${atMost} in ${where}`
+      return `an open transaction is holding back ${atMost} in ${where}${detail === null ? '' : `, and ${detail}`}`
     case 'deleted':
       return `${atMost} in ${where} could not be read, because ${records === 1 ? 'it was' : 'they were'} deleted`
     case 'damaged':
@@ -61,7 +64,7 @@ export function formatPartitions(partitions: readonly number[]): string {
 export function toCoverage(...lists: (readonly Gap[])[]): Coverage {
   const byCause = new Map<string, Gap>()
   for (const gap of lists.flat()) {
-    const cause = `${gap.topic ?? ''} ${gap.reason} ${gap.isStated} ${hasCauseInDetail(gap) ? gap.detail : ''}`
+    const cause = `${gap.topic ?? ''} ${gap.reason} ${gap.isStated} ${gap.isRoutine} ${gap.advice} ${hasCauseInDetail(gap) ? gap.detail : ''}`
     const earlier = byCause.get(cause)
     byCause.set(cause, earlier === undefined ? gap : combineGaps(earlier, gap))
   }
@@ -72,6 +75,7 @@ const combineGaps = (first: Gap, second: Gap): Gap =>
   createGap(first.reason, {
     ...first,
     partitions: [...first.partitions, ...second.partitions],
+    ...(second.hidden && { hidden: [...(first.hidden ?? []), ...second.hidden] }),
     records: first.records === null || second.records === null ? null : first.records + second.records,
   })
 

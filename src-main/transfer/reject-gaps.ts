@@ -3,8 +3,7 @@ import { type Coverage, findFailingGaps, type GapReason, listGaps } from '../con
 import type { FailureError, FailureReason } from '../contract/failure.ts'
 
 const hints: Readonly<Partial<Record<GapReason, string>>> = {
-  'open-transaction': 'Wait for the transaction to end, abort it, or select only the offsets before it.',
-  deleted: 'Select offsets that still exist.',
+  deleted: 'Select only records that still exist. In a command, leave out --offsets.',
   group: 'Name the groups that you need.',
   schema: 'Check the schema registry of the source.',
   unmaskable: 'For records that cannot be masked, choose to write placeholders or to skip them.',
@@ -17,7 +16,7 @@ export function createGapRejection(coverage: Coverage, reason?: FailureReason): 
   if (first === undefined) return undefined
   return refused(
     listGaps({ gaps }).join('; '),
-    hints[first.reason],
+    first.advice ?? hints[first.reason],
     first.reason === 'unmaskable' ? 'UNMASKABLE_RECORDS' : reason,
   )
 }

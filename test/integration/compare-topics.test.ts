@@ -171,7 +171,7 @@ describe('a comparison', () => {
     ['an aborted record on request', '1 !2 3', '1 3', { isolation: 'read-uncommitted' }, 'different', { missing: 1 }],
     ['an aborted counterpart', '1 2 3', '1 !2 3', {}, 'different', { missing: 1 }],
     ['a counterpart behind an open transaction', '1 2 3', '1 3 (9 2', { isSettled: true }, 'incomplete', { unverified: 1 }],
-    ['unreadable records after the last counterpart', '1 2', '1 2 (9 2', {}, 'incomplete', {}],
+    ['records beyond the last stable offset', '1 2', '1 2 (9 2', {}, 'equal', {}],
     ['a transaction that is being written', '1 2', '1 2 (3', {}, 'equal', {}],
     ['other records in the second topic', '1 2', '1 9 - 2', {}, 'equal', { extra: 1 }],
     ['other records in a mirror', '1 2', '1 9 2', { comparesContent: true }, 'different', { extra: 1 }],

@@ -264,8 +264,9 @@ describe('an interrupted copy', () => {
     await fill('expiring', 1, numbered(3_000))
     const { rest } = await copy('expiring', { ratePerSecond: 100 }, stop('expiring'))
     await applyChange(source.bench, { kind: 'topics.empty', topics: ['expiring'] })
-    const { done, records = 0, expired } = await copy('expiring', { continueFrom: rest })
+    const { done, records = 0, expired, coverage } = await copy('expiring', { continueFrom: rest })
     expect({ done, expired }).toEqual({ done: true, expired: 3_000 - records })
+    expect(coverage?.gaps.map(gap => [gap.reason, gap.isRoutine])).toEqual([['deleted', undefined]])
   })
 
   it('warns before its end if release 6bd4add3 masked its first part', async () => {

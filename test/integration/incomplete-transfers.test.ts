@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
@@ -60,10 +61,26 @@ describe('behind an open transaction', () => {
 
   afterAll(() => stuck.abortTransaction().then(() => stuck.close()))
 
-  it('a copy and a slice write nothing', async () => {
+  it.each(['browse ledger', 'stats ledger --field key', 'browse ledger --offsets 1..', 'replay ledger'])(
+    '%s ends at the last stable offset, with a note',
+    async line => {
+      const note = 'Note: an open transaction is holding back up to 1 record in partition 0'
+      expect(await run(line)).toMatchObject({ status: 0, stderr: expect.stringContaining(note) })
+    },
+  )
+
+  it('a slice ends there too', async () => {
+    const result = await run('slice ledger --newest 3', '--out', join(folder, 'stable.bundle'))
+    expect(result).toMatchObject({ status: 0, stderr: expect.stringContaining('open transaction') })
+  })
+
+  it('a copy and a slice of named offsets write nothing', async () => {
     const path = join(folder, 'held.bundle')
-    const results = await Promise.all([run('copy ledger --to-topic held --create'), run('slice ledger', '--out', path)])
-    expect(results).toMatchObject([failureWith('open transaction'), failureWith('open transaction')])
+    const results = await Promise.all([
+      run('copy ledger --to-topic held --create --offsets 0..2'),
+      run('slice ledger --offsets 2', '--out', path),
+    ])
+    expect(results).toMatchObject([failureWith('after the transaction has ended'), failureWith('open transaction')])
     expect([existsSync(path), (await listTopics()).includes('held')]).toEqual([false, false])
   })
 
@@ -80,6 +97,54 @@ describe('behind an open transaction', () => {
     for await (const _progress of bench.stream('slices.open', { path: path ?? '', names }, signal));
     expect(await readValues('saved-ledger')).toEqual(['before', 'behind'])
   })
+})
+
+async function beginTransaction(topic: string, value: string): Promise<KafkaProducer> {
+  const transactional = new KafkaProducer({ 'transactional.id': topic, 'transaction.timeout.ms': 600_000 }, client)
+  onTestFinished(() => transactional.close())
+  await transactional.ready()
+  transactional.beginTransaction()
+  await transactional.send({ topic, value: Buffer.from(value) })
+  return transactional
+}
+
+it('a copy prints the command that copies exactly what a transaction has hidden', async () => {
+  await create('job')
+  const send = (value: string, timestamp = Date.now()) => producer.send({ topic: 'job', value: Buffer.from(value), timestamp })
+  await send('before')
+  const job = await beginTransaction('job', 'open')
+  await send('too old', Date.now() - 7_200_000)
+  await send('behind')
+  const { status, stderr } = await run('copy job --to-topic job-copy --create --from -1h')
+  expect([status, await readValues('job-copy')]).toEqual([0, ['before']])
+
+  await job.commitTransaction()
+  await send('later')
+  await expect.poll(() => readValues('job')).toContain('later')
+  const command = /^ {2}brokerbench (.*)$/m.exec(stderr)?.[1] ?? ''
+  const words = [...command.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word)
+  expect(await runCli(words, '', { dataDirectory: join(folder, 'settings') })).toMatchObject({ status: 0 })
+  expect(await readValues('job-copy')).toEqual(['before', 'open', 'behind'])
+})
+
+it('compare does not call the records of an open transaction missing', async () => {
+  for (const topic of ['input', 'output']) await create(topic)
+  await producer.send({ topic: 'input', value: Buffer.from('a') })
+  await beginTransaction('output', 'a')
+  const { stdout } = await run('compare input output --content --settled --json')
+  expect(JSON.parse(stdout)).toMatchObject({ state: 'incomplete', counts: { missing: 0 } })
+})
+
+it('a copy that has written nothing of a partition starts after its expired records', async () => {
+  await create('fleeting')
+  await producer.send({ topic: 'fleeting', value: Buffer.from('first') })
+  const path = join(folder, 'fleeting.json')
+  const resume = () => run('copy fleeting --to-topic fleeting-copy --create', '--resume', path)
+  await resume()
+  await producer.send({ topic: 'fleeting', value: Buffer.from('second') })
+  await deleteRecordsBefore(client, [{ topic: 'fleeting', partition: 0, beforeOffset: 2 }])
+  rewindResumeFile(path, { version: 6, expired: 0 })
+  expect(await resume()).toMatchObject({ status: 0, stderr: expect.stringMatching(/^Note: .* deleted$/m) })
 })
 
 describe('without the schemas of its records', () => {

@@ -80,7 +80,7 @@ function serve(cluster: ScriptedCluster, history: readonly Step[]): ModelRecord[
   return model
 }
 
-it('selects the records of a naive model, and fails only if committed ones lie behind an open transaction', async () => {
+it('selects the records of a naive model, and reports committed ones behind an open transaction', async () => {
   const cluster = await scriptedCluster(1)
   cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1 })
   cluster.answer(describeConfigs, () => describeConfigs.response.zero)
@@ -112,7 +112,7 @@ it('selects the records of a naive model, and fails only if committed ones lie b
     const items: BrowseItem[] = []
     await emitPrintedRecords(request, { client, decoding, signal: new AbortController().signal }, item => items.push(item))
     const offsets = items.flatMap(item => (item.kind === 'record' ? [item.record.offset] : []))
-    const failingGaps = items.flatMap(item => (item.kind === 'done' ? findFailingGaps(item.coverage) : []))
+    const gaps = items.flatMap(item => (item.kind === 'done' ? item.coverage.gaps : []))
 
     const isCommittedOnly = isolation === 'read_committed'
     const selected = model
@@ -120,7 +120,8 @@ it('selects the records of a naive model, and fails only if committed ones lie b
       .filter(it => !isCommittedOnly || it.state === 'committed')
     const endOffset = (isCommittedOnly ? model.find(it => it.state === 'open')?.offset : undefined) ?? Infinity
     expect(offsets).toEqual(selected.map(it => it.offset).filter(offset => offset < endOffset))
-    expect(failingGaps.map(it => it.reason)).toEqual(offsets.length < selected.length ? ['open-transaction'] : [])
+    expect(gaps.map(it => it.reason)).toEqual(offsets.length < selected.length ? ['open-transaction'] : [])
+    expect(findFailingGaps({ gaps })).toEqual((first ?? 0) > endOffset ? gaps : [])
   })
   await assert(holds, { numRuns: 400 })
 })

@@ -13,10 +13,15 @@ import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { oncePer } from '../../base/once.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { plural } from '../../shared/text/numbers.ts'
-import { describeHolder, findLastWrites, lookUpTransactions } from './holder-transactions.ts'
-import { findHolders, findUnstablePartitions, type PartitionEnds, toPartitionName } from './partition-holders.ts'
+import { describeHolder, findLastWrites, lookUpTransactions } from '../../records/transactions/holder-transactions.ts'
+import {
+  findHolders,
+  findUnstablePartitions,
+  type PartitionEnds,
+  toPartitionName,
+} from '../../records/transactions/partition-holders.ts'
 import { TopicRotation } from './topic-rotation.ts'
-import { describeRows, toUndescribedRow } from './transaction-rows.ts'
+import { describeRows, toUndescribedRow } from '../../records/transactions/transaction-rows.ts'
 import { findWaitingGroups, hasRecords, indexCommits, readCommittedBatches } from './waiting-groups.ts'
 
 /** At most this many transactional ids are described, since a cluster can have tens of thousands of idle ones. */

@@ -18,7 +18,7 @@ import { formatList } from '../../shared/text/lists.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { harmlessEffect, knownEffect, unknownEffect, warningEffect } from '../changes/effects.ts'
 import type { AssessedDifference, PreparedChange } from '../changes/prepared-change.ts'
-import { findOldestOpen, toPartitionName } from './partition-holders.ts'
+import { findOldestOpen, toPartitionName } from '../../records/transactions/partition-holders.ts'
 
 const timeoutMs = 5_000
 const concurrency = 16

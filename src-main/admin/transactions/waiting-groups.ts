@@ -7,7 +7,7 @@ import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
-import { type Holder, type PartitionEnds, toPartitionName } from './partition-holders.ts'
+import { type Holder, type PartitionEnds, toPartitionName } from '../../records/transactions/partition-holders.ts'
 
 /** A group with more lag than this is assumed to have real records left, not just markers. */
 const markerLagMax = 50

@@ -1,7 +1,7 @@
 // The MCP tool that does what the `replay` command does.
 import { z } from 'zod'
 import { customHeaders } from '../../contract/calls/dead-letters.ts'
-import { listFailingGaps } from '../../contract/coverage.ts'
+import { listFailingGaps, listRoutineGaps } from '../../contract/coverage.ts'
 import { partitionerChoice } from '../../contract/partitioners.ts'
 import { statesByAgain } from '../own/records/replay-options.ts'
 import {
@@ -70,7 +70,7 @@ export const replayDeadLetters = tool({
     if (all ? isNarrowed : execute && !isNarrowed) throw new CommandFailure('pass either all, or causes, offsets or query')
     if (headers !== undefined) await cluster.call('deadLetters.setHeaders', { topic, headers })
     const selected = await selectDeadLetters(cluster, { topic, causes, partition, offsets, filter })
-    for (const hint of selected.hints) onNote(hint)
+    for (const hint of [...selected.hints, ...listRoutineGaps(selected.coverage)]) onNote(hint)
     const gaps = listFailingGaps(selected.coverage)
     const toResult = (about: object, incomplete: readonly string[]) => ({
       about: { ...(incomplete.length > 0 && { incomplete }), topic, note: dataNote, ...about },

@@ -40,7 +40,7 @@ export const copyPosition = z.object({
   targetEnds: z.array(offset).max(10_000),
   /** Records that were skipped before `ranges`. The reason completes "left out because …". */
   leftOut: z.array(z.object({ reason: z.string().max(1_000), records: count })).max(1_000),
-  /** Offsets whose records were deleted before they were read. */
+  /** Offsets whose records were deleted before they were read, and which fail the copy. */
   expired: count,
   /** Whether the records are encoded and checked, because the target had a schema or records at first, or schema ids are skipped. */
   checksFormat: z.boolean().optional(),

@@ -6,7 +6,7 @@ import { Harm } from '../harm.ts'
 import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
 import { groupDraft } from './group-draft.ts'
 import type { HeldPartition } from '../../contract/views/transactions.ts'
-import { checkpointPauseMs } from '../../admin/transactions/blocking.ts'
+import { checkpointPauseMs } from '../../shared/transaction-limits.ts'
 
 const unknownProducerId = -1
 /** A healthy stream processing job may keep a transaction open from one checkpoint to the next. */

@@ -70,10 +70,10 @@ const judgedEntriesPerMs = 200
  */
 export async function compareTopics(context: CompareContext): Promise<Comparison> {
   const { request, recordsMax = defaultRecordsMax } = context
-  // The user sets `isSettled` to state that no records are still on their way to the second topic.
-  const { isSettled } = request
   const run = await prepareRun(context, recordsMax)
   const { topics, first, second, selected, table, contents, tally } = run
+  // The user sets `isSettled` to state that no records are still on their way to the second topic. An open transaction disproves that.
+  const isSettled = request.isSettled && !topics.second.resolved.hasOpenTransaction
 
   // Step 1: put the links of the first topic into the table.
   // The result of reading a topic, a `LinkReading`, has the number of records and says whether any were absent or unreadable.

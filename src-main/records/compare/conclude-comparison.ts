@@ -108,7 +108,7 @@ function mayExtraStemFromDeleted(firstRanges: readonly OffsetRange[], sortedDela
 }
 
 function hasUncheckedRecords({ first, second, counts }: Figures): boolean {
-  const hasUnreadParts = [...first.coverage.gaps, ...second.coverage.gaps].some(gap => !gap.isStated)
+  const hasUnreadParts = [...first.coverage.gaps, ...second.coverage.gaps].some(gap => !gap.isStated && !gap.isRoutine)
   // These records lack the key or field by which the topics are matched.
   const hasUnmatchableRecords = first.withoutLink > 0
   return counts.inFlight > 0 || counts.unverified > 0 || hasUnmatchableRecords || hasUnreadParts

@@ -21,6 +21,8 @@ export interface EndOffsets {
   readonly ends: readonly OffsetAnswer[]
   /** Has an entry for each partition in which a transaction is still open after the wait. */
   readonly held: readonly HeldOffsets[]
+  /** Whether a transaction is still open after the wait, even if it holds back only its own records. */
+  readonly hasOpenTransaction: boolean
   /** Whether the ends were looked up repeatedly. Offsets that the caller fetched concurrently may then be older than the ends. */
   readonly wasRepeated: boolean
 }
@@ -83,5 +85,6 @@ export async function findEndOffsets(
     const hasMoved = (it: HeldOffsets) => !blocked.some(({ partition, from }) => partition === it.partition && from === it.from)
     held = [...stillBlocked.filter(it => !hasMoved(it)), ...(await narrowToCommitted(stillBlocked.filter(hasMoved)))]
   }
-  return { ends: [...ends.values()], held, wasRepeated: initiallyHeld.length > 0 }
+  const hasOpenTransaction = initiallyHeld.flatMap(narrowToHeld).length > 0
+  return { ends: [...ends.values()], held, hasOpenTransaction, wasRepeated: initiallyHeld.length > 0 }
 }

@@ -40,6 +40,7 @@ interface LogBounds {
   readonly bounds: readonly BoundedPartition[]
   /** The offsets between the last stable offset and the high watermark, which open transactions are holding back. */
   readonly held: readonly HeldOffsets[]
+  readonly hasOpenTransaction: boolean
   /** The partitions for which a lookup has failed, with their errors. */
   readonly unreadable: ReadonlyMap<number, ClientErrorCode>
 }
@@ -52,7 +53,7 @@ export async function lookUpLogBounds(client: KafkaClient, request: BoundsReques
       fromMs === null ? [] : lookUp(client, request, { timestampMs: fromMs }),
       untilMs === null ? [] : lookUp(client, request, { timestampMs: untilMs }),
     ])
-  const [starts, { ends, held, wasRepeated }, times] = await Promise.all([
+  const [starts, { ends, held, hasOpenTransaction, wasRepeated }, times] = await Promise.all([
     lookUp(client, request, 'earliest'),
     findEndOffsets(request.partitions, toIsolationLevel(request.isolation), {
       lookUp: (partitions, isolation) => lookUp(client, { ...request, partitions }, 'latest', isolation),
@@ -70,7 +71,7 @@ export async function lookUpLogBounds(client: KafkaClient, request: BoundsReques
     offsetAtStartTime: toFoundOffset(atStartTime[index]),
     offsetAtEndTime: toFoundOffset(atEndTime[index]),
   }))
-  return { bounds, held, unreadable: collectErrors([...starts, ...ends, ...atStartTime, ...atEndTime]) }
+  return { bounds, held, hasOpenTransaction, unreadable: collectErrors([...starts, ...ends, ...atStartTime, ...atEndTime]) }
 }
 
 /** Finds the record with the highest timestamp in each partition. Returns an empty list on failure, as with brokers before Kafka 3.0. */

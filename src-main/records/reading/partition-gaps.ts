@@ -1,9 +1,11 @@
 // A *gap* tells the user that a result lacks some records of a topic, and why: a partition was unreachable or throttled, records were
-// deleted, or an open transaction withholds them from a read_committed consumer.
+// deleted, or an open transaction withholds them from a read_committed consumer. The last two are normal on a healthy cluster, and this
+// file decides for every reader whether they are routine or a failure.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { createGap } from '../../shared/gaps.ts'
 import type { Gap } from '../../contract/coverage.ts'
+import type { StuckReason } from '../transactions/stuck-transactions.ts'
 
 /** A busy transactional producer always has a transaction open. One that ends within this time is not reported. */
 export const shortTransactionMs = 500
@@ -18,10 +20,22 @@ interface OffsetRange {
   readonly to: number
 }
 
+/** What a scan has found out about a transaction that holds back selected, committed records. */
+export interface BlockingTransaction {
+  readonly topic: string
+  readonly lastStableOffset: number
+  /** Whether the user has named offsets that it hides. */
+  readonly hidesNamedOffsets: boolean
+  readonly stuckReason: StuckReason | undefined
+}
+
 interface PartitionState {
   /** The end of the requested offsets, exclusive. Missing if there is no end. */
   to?: number
+  /** Records from this offset on must not be missing. Earlier ones may expire. */
+  requiredFrom?: number
   deleted?: OffsetRange
+  blocking?: BlockingTransaction | undefined
   /** The offsets that an open transaction withholds: from the last stable offset, unchanged since `sinceMs`, to the high watermark. */
   held?: (OffsetRange & { readonly sinceMs: number }) | undefined
   failure?: Gap | undefined
@@ -46,6 +60,16 @@ export class PartitionGaps {
     state.to = Math.min(offset, state.to ?? offset)
   }
 
+  /** Makes it a failure if records from this offset on are deleted before they are read. */
+  requireFrom(partition: number, offset: number): void {
+    const state = this.#getOrCreateState(partition)
+    state.requiredFrom = Math.min(offset, state.requiredFrom ?? offset)
+  }
+
+  isRequired(partition: number, offset: number): boolean {
+    return offset >= (this.#partitions.get(partition)?.requiredFrom ?? Number.POSITIVE_INFINITY)
+  }
+
   /** Call this for a partition that is being tailed, so that it is reported if it stops responding. */
   expectResponses(partition: number): void {
     this.#getOrCreateState(partition).respondedAtMs ??= this.#nowMs()
@@ -59,8 +83,10 @@ export class PartitionGaps {
   }
 
   /** Notes offsets that an open transaction withholds. The caller has already waited for its end, so it is reported without delay. */
-  noteHeld(partition: number, { from, to }: OffsetRange): void {
-    this.#getOrCreateState(partition).held = { from, to, sinceMs: Number.NEGATIVE_INFINITY }
+  noteHeld(partition: number, { from, to }: OffsetRange, blocking?: BlockingTransaction): void {
+    const state = this.#getOrCreateState(partition)
+    state.held = { from, to, sinceMs: Number.NEGATIVE_INFINITY }
+    state.blocking = blocking
   }
 
   /** `readableEnd` is the last stable offset with read_committed, and otherwise the high watermark. */
@@ -86,9 +112,12 @@ export class PartitionGaps {
       const partitions = [partition]
       if (failure !== undefined) gaps.push(failure)
       else if (isSilent) gaps.push(toReadGap(timedOut, partitions))
-      if (deleted !== undefined) gaps.push(createGap('deleted', { partitions, records: deleted.to - deleted.from }))
+      if (deleted !== undefined) {
+        const isRoutine = !this.isRequired(partition, deleted.to - 1)
+        gaps.push(createGap('deleted', { partitions, records: deleted.to - deleted.from, ...(isRoutine && { isRoutine }) }))
+      }
       if (held !== undefined && held.from < requestedEnd && nowMs - held.sinceMs > shortTransactionMs)
-        gaps.push(createGap('open-transaction', { partitions, records: Math.min(held.to, requestedEnd) - held.from }))
+        gaps.push(toTransactionGap(partition, { from: held.from, to: Math.min(held.to, requestedEnd) }, state.blocking))
     }
     return gaps
   }
@@ -98,6 +127,23 @@ export class PartitionGaps {
     this.#partitions.set(partition, state)
     return state
   }
+}
+
+/** The last stable offset is the end of the topic, unless the user has asked for offsets beyond it, or it is not going to advance. */
+function toTransactionGap(partition: number, { from, to }: OffsetRange, blocking: BlockingTransaction | undefined): Gap {
+  const fields = { partitions: [partition], records: to - from }
+  if (blocking === undefined) return createGap('open-transaction', { ...fields, isRoutine: true })
+  const { topic, lastStableOffset, hidesNamedOffsets, stuckReason } = blocking
+  if (stuckReason === undefined && !hidesNamedOffsets) {
+    const hidden = [{ partition, fromOffset: lastStableOffset, toOffset: to }]
+    return createGap('open-transaction', { ...fields, isRoutine: true, hidden })
+  }
+  const abortCommand = `brokerbench transactions abort --topic ${topic} --partition ${partition} --start-offset ${lastStableOffset}`
+  const advice =
+    stuckReason === 'hanging'
+      ? `The transaction will never end. Abort it on the Transactions page, or by running this against the same cluster: ${abortCommand}`
+      : 'Try again after the transaction has ended.'
+  return createGap('open-transaction', { ...fields, detail: stuckReason === undefined ? null : `is ${stuckReason}`, advice })
 }
 
 /** Describes partitions that could not be read because of this error. */

@@ -32,6 +32,8 @@ export interface StartOffsets {
   readonly cutNote: string | null
   /** The offsets between the last stable offset and the high watermark, which open transactions are holding back. */
   readonly held: readonly HeldOffsets[]
+  /** Also true if a transaction holds back only its own records. */
+  readonly hasOpenTransaction: boolean
   /** For each partition that has one, the offset of the first record after the time range. */
   readonly timeEnds: ReadonlyMap<number, number>
   /** The number of offsets in the range, excluding those that are read only to find late records. */
@@ -64,7 +66,7 @@ export async function resolveStart(client: KafkaClient, request: StartOffsetsReq
   const findCommitted = isThorough ? (held: HeldOffsets) => findFirstCommitted(client, { ...request, untilMs }, held) : undefined
   const boundsRequest: BoundsRequest = { ...request, fromMs, untilMs, findCommitted }
   // Each entry of `bounds` has the start and end offset of a partition (`log`), and the offsets at which the time range starts and ends.
-  const { bounds, held, unreadable } = await lookUpLogBounds(client, boundsRequest)
+  const { bounds, held, hasOpenTransaction, unreadable } = await lookUpLogBounds(client, boundsRequest)
   // `ranges` are the offsets to read. They extend beyond the end of the time range, to find late records.
   const { ranges: timeRanges, unorderedNote } = await planTimeRange(client, { ...boundsRequest, isThorough }, bounds)
   const ranges = applyEndOffsets(timeRanges, request)
@@ -94,6 +96,7 @@ export async function resolveStart(client: KafkaClient, request: StartOffsetsReq
     note,
     cutNote: unorderedNote,
     held,
+    hasOpenTransaction,
     timeEnds: collectTimeEnds(bounds),
     recordsAtMost: narrowedBounds.reduce((sum, it) => sum + countOffsetsBeforeEndTime(it), 0),
     unreadable,

@@ -4,7 +4,7 @@ import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { type BatchSizes, noteSizes } from '../../../broker-core/client/reading/fetch-size.ts'
 import { toPartitionId } from '../../contract/topic-set.ts'
 import { lateMarginMs } from '../../shared/plan-gaps.ts'
-import { type SelectionSource, toReadRange } from '../search/record-selection.ts'
+import { countOffsets, type SelectionSource, toReadRange } from '../search/record-selection.ts'
 import { isNotEmpty, type PlannedRange } from './plan-ranges.ts'
 import type { ReadableTopic } from './topic-pass.ts'
 
@@ -21,7 +21,11 @@ export interface MeasuredTopic {
 
 /** Applies if the user may not describe log directories. It is never reported as a size. */
 const assumedRecordBytes = 1_000
-const sampledOffsets = 20
+const sampledOffsetsMax = 20
+/** The last offset alone may be a transaction marker. */
+const sampledOffsetsMin = 2
+/** The sample is downloaded in addition to the plan, so it must stay small beside a topic that is read in full. */
+const sampledShare = 0.01
 
 /** Without `stopsAfterRange`, no offsets are late. */
 export async function measureTopics(
@@ -109,9 +113,11 @@ async function fetchSizes(
 
 /** Replaces the assumed size of a topic's records with that of a few real ones. */
 export async function sampleRecordSize(topic: MeasuredTopic): Promise<MeasuredTopic> {
-  const [range] = topic.ranges
+  const [range] = topic.ranges.toSorted((a, b) => countOffsets([b]) - countOffsets([a]))
   if (range === undefined) return topic
   const sizes: BatchSizes = { bytes: 0, offsets: 0, batches: 0, batchBytesMax: 0 }
+  const share = Math.ceil(countOffsets(topic.ranges) * sampledShare)
+  const sampledOffsets = Math.min(sampledOffsetsMax, Math.max(sampledOffsetsMin, share))
   const lastOffsets = { ...range, fromOffset: Math.max(range.fromOffset, range.toOffset - sampledOffsets) }
   await topic.selected.read([toReadRange(lastOffsets)], ({ batches }) => {
     noteSizes(sizes, batches)

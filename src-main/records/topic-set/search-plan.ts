@@ -48,16 +48,15 @@ export async function planSearch(topics: readonly ReadableTopic[], source: Looku
     request.extent === 'budget'
       ? (request.bytesMax ?? Math.min(budgetBytesMax, topicBudgetBytes * topics.length))
       : Number.POSITIVE_INFINITY
-  const findShare = (sized: readonly MeasuredTopic[]) => {
-    const sizes = sized.map(it => estimateBytes(it.ranges))
-    const fairShare = findFairShare(sizes, budgetBytes * plannedShare)
-    return request.bytesMax === undefined && Number.isFinite(fairShare) ? Math.min(fairShare, topicBudgetBytes) : fairShare
-  }
-  const assumedShare = findShare(measured)
+  // However few offsets a topic has, its records may be large.
   const sampled = await mapConcurrently(measured, topicsAtOnceMax, async topic =>
-    !topic.isSizeKnown && estimateBytes(topic.ranges) > assumedShare ? await sampleRecordSize(topic) : topic,
+    !topic.isSizeKnown && Number.isFinite(budgetBytes) ? await sampleRecordSize(topic) : topic,
   )
-  return new SearchPlan(sampled, { ...request, budgetBytes, shareBytes: findShare(sampled) }, source)
+  const sizes = sampled.map(it => estimateBytes(it.ranges))
+  const fairShare = findFairShare(sizes, budgetBytes * plannedShare)
+  const shareBytes =
+    request.bytesMax === undefined && Number.isFinite(fairShare) ? Math.min(fairShare, topicBudgetBytes) : fairShare
+  return new SearchPlan(sampled, { ...request, budgetBytes, shareBytes }, source)
 }
 
 /** Estimates what a pass over the topics downloads, with or without a plan. */

@@ -15,7 +15,7 @@ export function computeCopyCoverage(context: CopyContext, gaps: readonly Gap[], 
     ...(damaged === 0 ? [] : [createGap('damaged', { records: damaged, detail: 'an earlier run of this copy' })]),
     ...(expired === 0 ? [] : [createGap('deleted', { records: expired })]),
   ]
-  const unreported = counted.filter(({ reason }) => !gaps.some(gap => gap.reason === reason))
+  const unreported = counted.filter(({ reason }) => !gaps.some(gap => gap.reason === reason && !gap.isRoutine))
   return toCoverage(gaps, unreported, listUnmaskableGaps(context, leftOut))
 }
 

@@ -112,7 +112,9 @@ class RunningCopy {
     if (writeState.retentionNote !== undefined) notes.push(writeState.retentionNote)
     const gaps = [...check.coverage.gaps, ...readOutcome.coverage.gaps]
     const coverage = computeCopyCoverage(this.#context, gaps, this.#state.position)
-    this.#progress.report({ done: true, notes, coverage, explanation, ...reportMasking(this.#context) })
+    const routineExpiry = coverage.gaps.find(gap => gap.reason === 'deleted' && gap.isRoutine)
+    const expired = this.#state.position.expired + (routineExpiry?.records ?? 0)
+    this.#progress.report({ done: true, notes, coverage, expired, explanation, ...reportMasking(this.#context) })
   }
 
   get hasStartedWriting(): boolean {

@@ -20,13 +20,15 @@ import {
   type RecordSelection,
   resolveSelection,
 } from '../../records/search/record-selection.ts'
-import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
+import type { CopyContext, CopyRanges, CopyRequest, SourceRecord } from './copy-context.ts'
+import { requestedOffset } from '../../records/reading/start-offsets.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 import { type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 
 const toSelection = ({ request }: CopyContext): RecordSelection => ({
   ...request,
   isolation: request.isolation ?? 'read-committed',
+  areRangesNamed: true,
 })
 
 /** Turns the user's selection into offset ranges. `coverage` lists what was selected but cannot be read, such as deleted records. */
@@ -67,7 +69,7 @@ export interface Round {
   readonly records: readonly SourceRecord[]
   /** The ranges that remain to be read after this round. */
   readonly ranges: readonly OffsetRange[]
-  /** The number of offsets, since the last round, that were deleted before they could be read. */
+  /** The number of offsets, since the last round, that were deleted before they could be read, unless they were free to expire. */
   readonly expired: number
   /** One entry for each partition that has been read from so far. */
   readonly lastRead: readonly LastReadOffset[]
@@ -182,10 +184,12 @@ class SourceReader {
   /** Applies the user's filter and time range to the fetched records. */
   readonly #search: RecordSearch
 
-  constructor(context: CopyContext, { sourceId }: CopyRanges, rounds: RoundBuilder) {
+  constructor(context: CopyContext, { sourceId, ranges }: CopyRanges, rounds: RoundBuilder) {
     this.#context = context
     this.#reader = new TopicReader(context.source.client, { ...toSelection(context), topicId: sourceId ?? undefined })
     this.#rounds = rounds
+    for (const { partition, fromOffset } of ranges)
+      if (isStartRequired(context.request, partition)) this.#reader.requireFrom(partition, fromOffset)
     // A copy passes on the raw bytes, so it decodes neither the key nor the value of a match.
     const partsToDecode = [] as const
     const { topic, filter = null, masking } = context.request
@@ -242,7 +246,11 @@ class SourceReader {
     // The search reports each match to `found`, and calls `flush` whenever the matches so far should be processed.
     const shouldContinue = await this.#search.read(chunk, {
       found: record => matches.push({ partition: chunk.partition, record }),
-      flush: () => this.#rounds.add(range, takeMatches()),
+      flush: () => {
+        // From the first copied record on, an expired one would leave a hole in the target.
+        if (matches[0] !== undefined) this.#reader.requireFrom(chunk.partition, matches[0].record.offset)
+        return this.#rounds.add(range, takeMatches())
+      },
     })
     if (!shouldContinue) return false
     this.#rounds.advance(range, findOffsetAfter(chunk))
@@ -251,8 +259,8 @@ class SourceReader {
   }
 
   /**
-   * Advances a range over offsets that a fetch has skipped. Those outside the log's current bounds count as expired. Those within the
-   * bounds don't: they simply have no record, for example because of compaction.
+   * Advances a range over offsets that a fetch has skipped. Those beyond the log's end count as expired, and so do required ones before
+   * its start. Those within the log simply have no record, for example because of compaction.
    */
   async #skipTo(range: OffsetRange, to: number): Promise<void> {
     const from = this.#rounds.getNextOffset(range) ?? to
@@ -260,11 +268,19 @@ class SourceReader {
     const { source, request, signal } = this.#context
     const [bounds] = await offsetRanges(source.client, [{ topic: request.topic, partition: range.partition }], { signal })
     const { startOffset: logStart, endOffset: logEnd } = bounds ?? { startOffset: 0, endOffset: 0 }
-    const skippedCount = to - from
-    const countWithinLog = Math.max(0, Math.min(to, logEnd) - Math.max(from, logStart))
-    this.#rounds.addExpired(skippedCount - countWithinLog)
+    const deletedCount = this.#reader.isRequired(range.partition, from) ? Math.max(0, Math.min(to, logStart) - from) : 0
+    const truncatedCount = Math.max(0, to - Math.max(from, logEnd))
+    this.#rounds.addExpired(deletedCount + truncatedCount)
     this.#rounds.advance(range, to)
   }
+}
+
+/** Whether the user has named the partition's first offset, or an earlier run may have copied some of its records. */
+function isStartRequired({ start, ranges = null, continueFrom }: CopyRequest, partition: number): boolean {
+  if (ranges !== null || requestedOffset(start, partition) !== undefined) return true
+  if (continueFrom === undefined) return false
+  const { lastRead, written } = continueFrom
+  return lastRead?.some(it => it.partition === partition) ?? written.partitions.some(it => it.records > 0)
 }
 
 /** Returns the offset after a chunk's last batch. That batch may extend beyond the requested range, so the result is at most `to`. */

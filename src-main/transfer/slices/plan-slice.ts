@@ -85,6 +85,8 @@ export interface PlannedRange {
   readonly to: number
   /** Where the slice's log ends unless a record is selected at or after it. The offsets up to `to` are read only to find late records. */
   readonly timeEnd?: number
+  /** Set if the user has named the offsets, so that the first records must not expire. */
+  readonly isStartRequired?: boolean
   /** If set, only these parts are selected, in ascending order: `newest` excludes the older records between them. */
   readonly parts?: readonly OffsetRange[]
 }
@@ -193,7 +195,14 @@ async function planSelectedRanges(
     const from = parts[0]?.fromOffset ?? 0
     const to = parts.at(-1)?.toOffset ?? 0
     const timeEnd = Math.max(from, Math.min(to, resolved.timeEnds.get(partition) ?? to))
-    return { partition, from, to, timeEnd, ...(parts.length > 1 && { parts }) }
+    return {
+      partition,
+      from,
+      to,
+      timeEnd,
+      isStartRequired: resolved.isRequired(partition, from),
+      ...(parts.length > 1 && { parts }),
+    }
   })
   return { topicId: resolved.known.id, ranges }
 }

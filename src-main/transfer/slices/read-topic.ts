@@ -9,6 +9,7 @@ import type { FetchedChunk } from '../../../broker-core/client/reading/read-rang
 import { batchIsControl, batchRecordCount } from '../../../broker-core/kafka/records/batch-header.ts'
 import { refused } from '../../base/failures.ts'
 import type { SlicedTopic } from '../../contract/slice-contents.ts'
+import { createGap } from '../../shared/gaps.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
 import type { PlannedRange, PlannedTopic } from './plan-slice.ts'
 import { reportUnreadableTopic, type SliceContext } from './slice-source.ts'
@@ -59,7 +60,7 @@ interface PartitionState {
   hasFailed?: true
 }
 
-/** Reads one topic of a slice. Rejects if records are deleted before they are read. Never settles while `keep` is running. */
+/** Reads one topic of a slice. Rejects if deleted records would leave a hole, or were named. Never settles while `keep` is running. */
 export async function readTopic(context: SliceContext, topic: PlannedTopic, options: TopicReadOptions): Promise<TopicReadResult> {
   const { client } = context
   const states = topic.ranges.map((range): PartitionState => {
@@ -208,15 +209,18 @@ const lookUpLogOffset = async (
   at: 'earliest' | 'latest',
 ): Promise<number> => (await lookUpTopicOffsets(context, { topic, isolation: 'read-uncommitted' }, [partition], at))[0] ?? 0
 
-/** Called when a fetch skipped offsets, which is harmless only if compaction removed them. */
-async function assertNotDeleted(context: SliceContext, topic: string, { range, next }: PartitionState): Promise<void> {
+/** Called when a fetch skipped offsets, which is harmless if compaction removed them, or if the slice can simply start later. */
+async function assertNotDeleted(context: SliceContext, topic: string, { range, next, records }: PartitionState): Promise<void> {
   const start = await lookUpLogOffset(context, topic, range.partition, 'earliest')
   const end = await lookUpLogOffset(context, topic, range.partition, 'latest')
   const name = `${topic}-${range.partition}`
-  if (start > next)
+  if (start > next && records === 0 && range.isStartRequired !== true) {
+    const expired = { topic, partitions: [range.partition], records: Math.min(start, range.to) - next }
+    context.addGap(createGap('deleted', { ...expired, isRoutine: true }), { isRecoverable: false })
+  } else if (start > next)
     throw refused(
       `records of ${name} were deleted at the source before they were read: it now begins at offset ${formatCount(start)}`,
-      'Choose a span that does not expire so soon, or a higher rate.',
+      'Start at a later time, so that the records do not expire so soon. In a command, use --from.',
     )
   if (end < range.to)
     throw refused(`${name} lost records at the source while it was read: it now ends at offset ${formatCount(end)}`)

@@ -21,7 +21,7 @@ interface CoverageNoticeProps {
 const replacementCountWhenFirstShown = new WeakMap<object, number>()
 
 /** Whether a gap is part of normal operation, so that the banner need not look like a warning. */
-const isExpected = ({ reason }: Gap): boolean => reason === 'open-transaction' || reason === 'limit'
+const isExpected = ({ reason, isRoutine }: Gap): boolean => isRoutine === true || reason === 'limit'
 /** Whether reading again may close the gap. */
 const isTemporary = (gap: Gap): boolean => isFailedRead(gap) || gap.reason === 'open-transaction' || gap.reason === 'schema'
 
@@ -33,7 +33,8 @@ export function CoverageNotice({ connection, coverage: { gaps }, result, onRetry
   const isOutdated = result !== undefined && replacementCountWhenFirstShown.get(result) !== replacementCount
   if (gaps.length === 0 && !isOutdated) return null
   const messages = listGaps({ gaps })
-  const sentences = [...(isOutdated ? [texts.outdated] : []), ...messages.map(toSentence)]
+  const advice = gaps.find(gap => gap.advice !== undefined)?.advice ?? []
+  const sentences = [isOutdated ? texts.outdated : [], messages.map(toSentence), advice].flat()
   const topics = [...new Set(gaps.flatMap(gap => gap.topic ?? []))]
   return (
     <Banner

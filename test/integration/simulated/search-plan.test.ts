@@ -174,6 +174,16 @@ it('does not take a tiered topic for a small one', () =>
     }
   }))
 
+it('reads the newest part of a topic of unknown size that has few, large records', () =>
+  simulate({}, async sim => {
+    await fill(sim, () => 50_000)
+    const { topics, done } = await scan(withoutSizes(sim.client), { filter: query('O-599-A'), plan: { bytesMax: 5_000_000 } })
+    expect(topics).toEqual(['clicks'])
+    expect(done.plan?.partial?.topics).toEqual(['clicks'])
+    expect(done.scanned).toBeLessThan(160)
+    expect((await scan(withoutSizes(sim.client), { filter: query('O-1-A'), plan: { bytesMax: 5_000_000 } })).rows).toEqual([])
+  }))
+
 it('stops at the budget if the sizes mislead, and counts what that leaves out', () =>
   simulate({}, async sim => {
     await fill(sim, index => (index < 500 ? 0 : 60_000))

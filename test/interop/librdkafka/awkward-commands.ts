@@ -226,8 +226,14 @@ export type AwkwardCommandName = keyof typeof commandTable
 export async function checkAwkwardCell(name: AwkwardCommandName, cell: AwkwardCell, mayFail: boolean): Promise<void> {
   const command: Command = commandTable[name]
   const select = () => (command.select ?? selectCommitted)(cell.workstation.model[cell.topic], cell)
-  const required = select().filter(it => it.state !== 'committing')
+  const committed = select().filter(it => it.state !== 'committing')
   const { status, stdout, stderr } = await command.run(cell)
+  // A result that says so may end at the last stable offset.
+  const records = cell.workstation.model[cell.topic]
+  const isHidden = (record: ModelRecord) => records.slice(0, records.indexOf(record)).some(it => it.state === 'open')
+  const required = `${stderr}${stdout}`.includes('open transaction is holding back')
+    ? committed.filter(it => !isHidden(it))
+    : committed
   const output = `${stderr}\n${stdout.slice(0, 2_000)}`
   if (status === 0) return void (await command.expectResult(stdout, { required, allowed: select() }, cell))
   if (!mayFail && command.findsFault !== true) expect(status, output).toBe(0)

@@ -88,6 +88,7 @@ describe('while producers are writing', () => {
 })
 
 describe('an open transaction', () => {
+  // In a long run, the transaction gets close to its timeout.
   describe('before selected records', () => testColumn({ commands: rangeCommands, topic: 'blocked', mayFail: true }))
   describe('before other records only', () =>
     testColumn({ commands: rangeCommands, topic: 'blocked', rangeNames: ['until a date'] }))

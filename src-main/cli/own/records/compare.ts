@@ -16,7 +16,7 @@ import { OutputClosed } from '../../../base/process/output-closed.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
 import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
 import { schemaOptions } from './command-decoding.ts'
-import { parseSelection, parseTopics, printNotes, selectionOptions } from './selection-options.ts'
+import { parseSelection, parseTopics, printNotes, scanAdvice, selectionOptions } from './selection-options.ts'
 
 const options = {
   link: text('FIELD', 'the field that identifies a record in both topics: id, key or header.trace-id; default: key'),
@@ -38,6 +38,7 @@ export const compare = defineCommand({
   onlyReads: () => true,
   examples: ['orders payments --link id --to-link order'],
   errorStatus: exitStatuses.incomplete,
+  gapAdvice: { deleted: scanAdvice.deleted },
   usageStatus: exitStatuses.incomplete,
   async run(context) {
     // `given` has the options from the command line.

@@ -2,10 +2,11 @@
 import { encodingText, leftOutText } from '../../../shared/wording/copy-text.ts'
 import { formatMasking } from '../../../shared/wording/mask-report.ts'
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
+import { type Coverage } from '../../../contract/coverage.ts'
 import type { CopyPreview, CopyProgress } from '../../../contract/views/copy.ts'
 import type { CopyRequest } from '../../../transfer/copy/copy-context.ts'
 import { createSafeValuesPrinter, suggestKeepSafe } from '../masking/mask-options.ts'
-import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { shellText, withoutControls } from '../../../shared/text/shell-text.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import type { CopyCommandContext } from './copy-options.ts'
 
@@ -55,6 +56,32 @@ export function createCopyProgressPrinter(io: CommandIo): (progress: CopyProgres
     const activity = progress.phase === 'checking' ? 'Checking the records' : `${plural(records, 'record')} copied`
     io.printError(`${activity}, at ${formatCount(scanned)} of ${formatCount(recordsTotal)} offsets`)
   }
+}
+
+/** The options that the command for hidden records replaces. */
+const rangeOption = /^--?(?:from|until|offsets|newest|partition|filter|resume)(?:=.*)?$/s
+
+/** Prints a command for each partition in which an open transaction has hidden records from the copy. */
+export function printHiddenRecordCommands(
+  { given, io, words }: CopyCommandContext,
+  request: CopyRequest,
+  { gaps }: Coverage,
+): void {
+  const gap = gaps.find(it => it.hidden !== undefined)
+  if (gap?.hidden === undefined) return
+  const { start, untilMs } = request
+  const isReplacedValue = (index: number) => rangeOption.test(words[index - 1] ?? '') && !words[index - 1]?.includes('=')
+  const keptWords = words.filter((word, index) => !rangeOption.test(word) && !isReplacedValue(index))
+  // `--from` cannot be combined with `--offsets`.
+  const conditions = [given.filter ?? [], start.kind === 'time' ? `timestamp >= ${start.timestampMs}` : []].flat()
+  if (conditions.length > 0) keptWords.push('--filter', conditions.map(it => `(${it})`).join(' && '))
+  if (untilMs !== null) keptWords.push('--until', new Date(untilMs).toISOString())
+  const command = keptWords.map(word => shellText(word.replace(/(?<=:\/\/[^/:@]*:)[^/]*(?=@)/, 'PASSWORD'))).join(' ')
+  io.printError(`Note: ${gap.message}. To copy what it holds back, run this after it has ended:`)
+  for (const { partition, fromOffset, toOffset } of gap.hidden)
+    io.printError(
+      withoutControls(`  brokerbench copy ${command} --partition ${partition} --offsets ${fromOffset}..${toOffset - 1}`),
+    )
 }
 
 export async function printCopyResult(

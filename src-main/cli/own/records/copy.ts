@@ -21,7 +21,7 @@ import { CommandFailure } from '../../shell/failure.ts'
 import { readResumeFile, toResumedTimes } from './resume-file.ts'
 import { parseSelection } from './selection-options.ts'
 import { type CopyCommandContext, copyCommandOptions, formatIdentifyingOptions, parseCopyRequest } from './copy-options.ts'
-import { createCopyProgressPrinter, printCopyPreview, printCopyResult } from './copy-output.ts'
+import { createCopyProgressPrinter, printCopyPreview, printCopyResult, printHiddenRecordCommands } from './copy-output.ts'
 import { type CopyRunner, openCopyRunner } from './copy-runner.ts'
 
 /** The position that a resume file has once its copy is complete. */
@@ -36,6 +36,10 @@ export const copy = defineCommand({
   summary: 'Copies records with their headers, timestamps and schemas to a topic in any cluster.',
   options: copyCommandOptions,
   settlesWork: ({ given }) => !given['dry-run'],
+  gapAdvice: {
+    deleted:
+      'The deleted records cannot be recovered. For a copy without a hole, copy to a new topic, and start later with --from.',
+  },
   examples: [
     'orders --from -15m --to-topic orders-again --create',
     'orders -c staging --to-connection local --create --mask value.name',
@@ -142,6 +146,8 @@ async function runCopy(
         : 'Some records may already have been written: check the topic.',
     ])
   if (given.resume === undefined) discardPathSync(resumeFile.path)
+  // An interrupted copy prints this too, because a resumed one no longer knows what was hidden.
+  if (lastProgress?.phase === 'writing') printHiddenRecordCommands(context, request, lastProgress.coverage)
   if (lastProgress?.done === true) {
     // Otherwise the last checkpoint stays, so that another run reports the same gaps.
     const isComplete = findFailingGaps(lastProgress.coverage).length === 0

@@ -114,8 +114,8 @@ function formatStats(result: FieldStats): string[] {
   const nameWidth = widthOf(figures.map(({ name }) => name))
   const table = result.grouping === undefined ? formatTopValues(result) : formatGroups(result.grouping)
   const tables = [table, formatGroupTopValues(result)].filter(lines => lines.length > 1)
-  // Gaps say which of the selected records could not be read.
-  const gaps = listGaps(result.coverage).map(toSentence)
+  // Gaps say which of the selected records could not be read. Routine ones get a note on standard error.
+  const gaps = listGaps({ gaps: result.coverage.gaps.filter(gap => !gap.isRoutine) }).map(toSentence)
   const notes = [...gaps, ...listNotes(result)]
   return [
     `${result.field}: ${describeRecordsRead(result)}${gaps.length > 0 ? ' (incomplete)' : ''}`,

@@ -66,7 +66,7 @@ export const conditions = {
     transaction: 'leave open',
     misses: {
       isMissed: (index, view) => index >= perPartition / 2 && view.isUncommitted !== true,
-      gap: { reason: 'open-transaction', partitions: [1] },
+      gap: { reason: 'open-transaction', partitions: [1], isRoutine: true },
     },
   },
   'ListOffsets failing': {
@@ -96,7 +96,7 @@ export const conditions = {
         await deleteRecordsBefore(admin, [{ topic, partition: 1, beforeOffset: 4 }])
       return await send()
     },
-    misses: { isMissed: index => index < 4, gap: { reason: 'deleted', partitions: [1], records: 4 } },
+    misses: { isMissed: index => index < 4, gap: { reason: 'deleted', partitions: [1], records: 4, isRoutine: true } },
   },
   'a rate-limited registry': { registry: 'rate-limited' },
   'a registry that is down': {
@@ -196,7 +196,6 @@ export interface Row {
 
 /** A copy stops before it writes anything if it foresees one of these gaps. */
 const foreseenByCopy: Readonly<Record<string, RegExp | undefined>> = {
-  'open-transaction': /^an open transaction is holding back .* in partition 1$/,
   schema: /^the schema of \d+ records could not be fetched/,
 }
 

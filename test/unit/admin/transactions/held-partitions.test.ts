@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { longestTransactionMs } from '../../../../broker-core/client/admin/hanging-transactions.ts'
-import { describeHolder } from '../../../../src-main/admin/transactions/holder-transactions.ts'
-import { findOldestOpen } from '../../../../src-main/admin/transactions/partition-holders.ts'
-import { ProducerActivityTracker } from '../../../../src-main/admin/transactions/producer-activity.ts'
+import { describeHolder } from '../../../../src-main/records/transactions/holder-transactions.ts'
+import { findOldestOpen } from '../../../../src-main/records/transactions/partition-holders.ts'
+import { ProducerActivityTracker } from '../../../../src-main/records/transactions/producer-activity.ts'
 
 const ends = { topic: 'orders', partition: 1, lastStableOffset: 10, endOffset: 25 }
 const nowMs = () => 10_000_000

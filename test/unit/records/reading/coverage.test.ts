@@ -63,6 +63,36 @@ describe('the gaps of a partition', () => {
   })
 })
 
+describe('what a healthy topic withholds', () => {
+  const listFailures = (note: (gaps: PartitionGaps) => void) => {
+    const gaps = new PartitionGaps(() => 0)
+    note(gaps)
+    return findFailingGaps({ gaps: gaps.list() })
+  }
+
+  it.each([
+    [6, 0],
+    [5, 1],
+  ])('with offsets 2 to 5 deleted, and those from %i on required, has %i failures', (requiredFrom, count) => {
+    const failures = listFailures(gaps => {
+      gaps.noteDeleted(0, 2, 6)
+      gaps.requireFrom(0, requiredFrom)
+    })
+    expect(failures).toHaveLength(count)
+  })
+
+  it.each([
+    [undefined, false, []],
+    [undefined, true, [/^Try again/]],
+    ['close to its timeout', false, [/^Try again/]],
+    ['hanging', false, [/transactions abort --topic t --partition 0 --start-offset 4$/]],
+  ] as const)('a transaction that is %s, with named offsets: %s', (stuckReason, hidesNamedOffsets, advice) => {
+    const blocking = { topic: 't', lastStableOffset: 4, hidesNamedOffsets, stuckReason }
+    const failures = listFailures(gaps => gaps.noteHeld(0, { from: 5, to: 9 }, blocking))
+    expect(failures.map(it => it.advice)).toEqual(advice.map(it => expect.stringMatching(it)))
+  })
+})
+
 describe('the end of the readable records, with a high watermark of 9', () => {
   it.each<[string, IsolationLevel, number[], number | 'fails', object]>([
     ['no transaction', 'read_committed', [9], 9, { end: 9, held: [], pausedMs: 0 }],

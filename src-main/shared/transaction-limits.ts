@@ -1,4 +1,4 @@
-import type { TransactionRow } from '../../contract/views/transactions.ts'
+import type { TransactionRow } from '../contract/views/transactions.ts'
 
 /** A producer may be idle for as long as it had been active in its transaction, within these limits. Most transactions take under 5 s. */
 const pauseMinMs = 5_000
@@ -25,7 +25,7 @@ export function isBlocking(row: TransactionRow | undefined, lastActiveAtMs: numb
 }
 
 /** `timeoutMs` is null if it is unknown. However short the timeout is, a transaction may stay open for `pauseMinMs`. */
-function isCloseToTimeout(openMs: number, timeoutMs: number | null): boolean {
+export function isCloseToTimeout(openMs: number, timeoutMs: number | null): boolean {
   if (timeoutMs === null) return false
   return openMs >= pauseMinMs && openMs >= timeoutShare * timeoutMs
 }
