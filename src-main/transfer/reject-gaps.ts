@@ -3,7 +3,7 @@ import { type Coverage, findFailingGaps, type GapReason, listGaps } from '../con
 import type { FailureError, FailureReason } from '../contract/failure.ts'
 
 const hints: Readonly<Partial<Record<GapReason, string>>> = {
-  deleted: 'Select only records that still exist. In a command, leave out --offsets.',
+  deleted: 'Start at the oldest record instead of an offset.',
   group: 'Name the groups that you need.',
   schema: 'Check the schema registry of the source.',
   unmaskable: 'For records that cannot be masked, choose to write placeholders or to skip them.',

@@ -47,6 +47,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'src-main/local-cluster/to-kafka/': onlyCommands,
   'src-main/masking/masking-checks.ts': onlyCommands,
   'src-main/records/browse/poison-watch.ts --query': onlyCommands,
+  'src-main/records/reading/partition-gaps.ts': shownCommand,
   'src-main/settings/json-file.ts --data': noControl,
   'src-main/settings/project/': beforeWindow,
   'src-main/setup/': beforeWindow,

@@ -220,7 +220,7 @@ async function assertNotDeleted(context: SliceContext, topic: string, { range, n
   } else if (start > next)
     throw refused(
       `records of ${name} were deleted at the source before they were read: it now begins at offset ${formatCount(start)}`,
-      'Start at a later time, so that the records do not expire so soon. In a command, use --from.',
+      'Start at a later time, so that the records do not expire so soon.',
     )
   if (end < range.to)
     throw refused(`${name} lost records at the source while it was read: it now ends at offset ${formatCount(end)}`)

@@ -202,6 +202,7 @@ export const appSubjects = {
         'import-crash',
         'import-retention',
         'incomplete-transfers',
+        'stuck-transactions',
         'partitioners',
         'reimport',
         'replay-command',

@@ -113,6 +113,7 @@ export const brokerSubjects = {
       'broker-core/client/consumer',
       'broker-core/client/producer',
       'src-main/admin/transactions',
+      'src-main/records/transactions',
       'src-main/library/client',
     ],
   },
