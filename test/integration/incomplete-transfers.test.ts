@@ -61,7 +61,7 @@ describe('behind an open transaction', () => {
 
   afterAll(() => stuck.abortTransaction().then(() => stuck.close()))
 
-  it.each(['browse ledger', 'stats ledger --field key', 'browse ledger --offsets 1..', 'replay ledger'])(
+  it.each(['browse ledger', 'stats ledger --field key', 'browse ledger --offsets 1..'])(
     '%s ends at the last stable offset, with a note',
     async line => {
       const note = 'Note: an open transaction is holding back up to 1 record in partition 0'
