@@ -111,7 +111,6 @@ test('keeps earlier records out of the result', async () => {
   await expect(keyOf(3_000)).toBeInViewport()
   await messagesTable(page).getByRole('button', { name: 'Time', exact: true }).click()
   await expect(keyOf(count - 1)).toBeInViewport()
-  // A seek keeps the chosen direction, and still opens where it starts.
   await workbench(page).startAt('At offset', '1000')
   await showEarlier.click()
   await expect(keyOf(2_997)).toBeInViewport()
@@ -206,8 +205,7 @@ test('filters the loaded rows at once, and highlights the matches', async () => 
 })
 
 test('adds columns for a field and a header, and still has them after a reload', async () => {
-  await workbench(page).startAt('All records')
-  await workbench(page).startAt('Newest')
+  for (const choice of ['All records', 'Newest'] as const) await workbench(page).startAt(choice)
   await keyOf(count - 1).click({ button: 'right' })
   await page.getByRole('menuitem', { name: 'Add column' }).click()
   await page.getByRole('menuitem', { name: 'header.trace' }).click()
@@ -273,11 +271,7 @@ test('reads the time range that was selected on the histogram', async () => {
   await page.mouse.move(box.x + 10, box.y + box.height * 0.5, { steps: 4 })
   await page.mouse.up()
   await expect(positionButton(page)).toHaveText(/^2026-01-01 00:.* to 00:/)
-  await expect(
-    recordRows(page)
-      .filter({ hasText: isNewestFirst ? /K-(29|30)\d\d/ : /K-(14|15)\d\d/ })
-      .first(),
-  ).toBeVisible()
+  await expect(recordRows(page).nth(1)).toContainText(isNewestFirst ? /K-(29|30)\d\d/ : /K-(14|15)\d\d/)
 })
 
 test('shows new records live, and keeps receiving them while paused', async () => {
