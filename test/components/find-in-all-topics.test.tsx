@@ -21,7 +21,7 @@ const sections: PaletteSection[] = [
   [texts.tabs.open, [{ ...toAction('ORD-1005009 · All topics'), isSearch: true }]],
   [texts.palette.onThisPage, [toAction('ORD-100500')]],
 ]
-const seek = { records: [], time: undefined, problems: [] }
+const seek = { records: [], alternatives: [], time: undefined, problems: [], namesPosition: false }
 const listActions = (text: string) =>
   addRecordSearch(bestFirst(sections, text), ['Manual', [toAction('A guide')]], { connection: 'local', text, seek }).flatMap(
     ([, actions]) => actions,

@@ -24,7 +24,7 @@ const commands: [string, RegExp, string?][] = [
   ['browse events --from earliest', /parcels/],
   ['browse --all-topics --query id:ORD-7', /ORD-7/],
   ['browse --at totals-0@3', /NEW/],
-  ['stats totals --field status', /NEW\s+5\b/],
+  ['stats totals --field status', /\b5\b.*NEW|NEW.*\b5\b/],
   ['stats clicks --field page', /\//],
   ['stats prices --field key --latest', /P-4/],
   ['stats orders --field total --by city', /Lagos/],
