@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { expect, it, onTestFinished } from 'vitest'
+import { partitionKey } from '../../broker-core/kafka/records/key-partitioners.ts'
 import { startCluster } from '../helpers/clusters/in-process-cluster.ts'
 import { createSpringDeadLetters } from '../helpers/data/recorded-dead-letters.ts'
 import { createTopicClient } from '../helpers/clients/topic-client.ts'
@@ -119,5 +120,19 @@ it('sends a tombstone to the partition in which a custom partitioner has put its
       partitioner: 'auto',
     })
     expect(produced.partition).toBe(5)
+  }
+})
+
+it('keeps an old key of mixed producers in its partition, although the usual sample misses it', async () => {
+  const { bootstrap, topics } = await connect()
+  await topics.create('mixed', 6)
+  const records = Array.from({ length: 3_000 }, (_, index) => {
+    const key = Buffer.from(`user-${index}`)
+    return { key, value, headers: [], partition: partitionKey(index % 3 === 0 ? 'crc32' : 'murmur2', key, 6) }
+  })
+  await topics.write('mixed', records)
+  for (const { key, partition } of [450, 453, 456, 1_500].flatMap(index => records[index] ?? [])) {
+    const { stdout } = await runCli(['produce', 'mixed', '-b', bootstrap, '--key', String(key), '--value', '{}'])
+    expect(stdout).toContain(`mixed-${partition} @`)
   }
 })

@@ -64,6 +64,8 @@ const defaultRecordsMax = 20_000_000
 /** A cautious estimate of how fast `judgeLinks` is. */
 const judgedEntriesPerMs = 200
 
+const openTransactionHint = 'The second topic has an open transaction, so it is not settled. Compare again after that has ended.'
+
 /**
  * Compares the selected records of the first topic with the second. Both are read in full, because a counterpart can be anywhere, and
  * because unselected records can have the same link as selected ones.
@@ -223,7 +225,10 @@ async function buildResult(
   return concludeComparison(totals, {
     // A sample of how long records took from the first topic to the second.
     delays: table.takeDelays(),
-    hints: selectionReading.hints,
+    hints: [
+      ...selectionReading.hints,
+      ...(topics.second.resolved.hasOpenTransaction && totals.counts.inFlight > 0 ? [openTransactionHint] : []),
+    ],
     comparesContent,
     onlyCountedRecords,
     ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },

@@ -140,7 +140,11 @@ export class InputNotation {
     const evidence = this.#findEvidence(part, text)
     if (evidence === undefined || evidence.fits === 'same') return text
     if (evidence.fits === 'avro')
-      throw createAmbiguity(part, line, 'is in Avro’s JSON encoding, but the input began as plain JSON')
+      throw createAmbiguity(
+        part,
+        line,
+        'is in Avro’s JSON encoding, so check the decimals and bytes of the earlier lines, which were read as plain JSON',
+      )
     if (isAmbiguous(evidence) || (!isSettled && this.#mayBeAvroJson))
       throw createAmbiguity(part, line, `has an ambiguous notation: ${evidence.example}`)
     this.#isAvroJson = false

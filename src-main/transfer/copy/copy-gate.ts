@@ -276,11 +276,16 @@ export class CopyGate {
   }
 }
 
+/** A copy cannot correct a record. */
+const copyHints: Readonly<Partial<Record<Rejection['code'], string>>> = {
+  'missing-key': 'Skip such records, or copy to a topic that is not compacted.',
+  poison: 'Skip such records, or copy their bytes as they are.',
+}
+
 function toCopyError(rejection: Rejection, { record, partition }: SourceRecord): FailureError {
   const error = rejection.toError(`at offset ${record.offset} of partition ${partition}`)
-  if (rejection.code !== 'missing-key') return error
-  // A copy cannot give a record a key.
-  return new FailureError({ ...error.failure, hint: 'Skip such records, or copy to a topic that is not compacted.' })
+  const hint = copyHints[rejection.code]
+  return hint === undefined ? error : new FailureError({ ...error.failure, hint })
 }
 
 /** Says in which registry the records' schema ids have their meaning. */

@@ -48,6 +48,8 @@ export const replay = defineCommand({
       }
       const selected = await selectDeadLetters(cluster, selection)
       context.reportCoverage(selected.coverage)
+      if (selected.coverage.gaps.some(gap => gap.hidden !== undefined))
+        printNotes(io)('run this command again after the open transaction has ended, for the records behind it')
       for (const hint of selected.hints) printNotes(io)(hint)
       const command = { ...context, cluster, topic, selected }
       return await (request === undefined ? printCauses(command) : replaySelected(command, request))

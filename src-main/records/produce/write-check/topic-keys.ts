@@ -70,7 +70,7 @@ export class TopicKeys {
     if (proven !== undefined)
       return `All ${exceptions}${plural(distinctKeys, 'key')} sampled from the topic match ${keyPartitioners[proven].title}.`
     if (possible.length > 0) return 'The topic’s own partitioner is unknown, because too few keys were found.'
-    if (this.isMixed) return 'The topic’s producers use several partitioners.'
+    if (this.isMixed) return `The ${plural(distinctKeys, 'key')} sampled from the topic show several partitioners.`
     return 'The topic’s keys match no single partitioner: partitions may have been added, or its producers use round-robin or a custom one.'
   }
 }

@@ -20,7 +20,7 @@ import { createTopicFormat } from '../../../formats/decoders/topic-format/topic-
 import { isDominant, type UsualFormat } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { describePart, findMostFrequent, type PartFormat, type WrittenBytes } from './part-format.ts'
 import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
-import { recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
+import { addNewestRecords, recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
 import { TopicKeys } from './topic-keys.ts'
 import { type SpreadSample, UsualFormatCache } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
 
@@ -116,7 +116,9 @@ export class TopicUsage {
 
   async describeKeys(partitionCount: number): Promise<TopicKeys> {
     const windows = this.target.keySample ?? (await this.#readSample())
-    return new TopicKeys(this.hasSamplingFailed ? 'unreadable' : windows, partitionCount)
+    const keys = new TopicKeys(this.hasSamplingFailed ? 'unreadable' : windows, partitionCount)
+    if (!keys.isMixed || this.target.keySample !== undefined) return keys
+    return new TopicKeys(await addNewestRecords(windows, this.target), partitionCount)
   }
 
   /** True if no sampled record has a value. */

@@ -4,6 +4,7 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { oncePer } from '../../../base/once.ts'
 import type { SpreadSample } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
+import { sampleNewestByPartition } from '../../reading/newest-records.ts'
 import { readSpreadSample } from '../../reading/spread-sample.ts'
 
 /** If its records have no schema, a topic needs at least this many before their format counts as its usual one. */
@@ -70,4 +71,22 @@ async function findCachedSample(client: KafkaClient, topic: string): Promise<Cac
   if (cachedSample === undefined) return undefined
   const { topics } = await client.refresh([topic], { timeoutMs: metadataTimeoutMs })
   return topics.get(topic)?.topicId === cachedSample.topicId ? cachedSample : undefined
+}
+
+const newestRecordsMax = 50_000
+const newestTimeoutMs = 60_000
+const extendedSamples = new WeakMap<Windows, Windows>()
+
+/** With several partitioners, only a key's own records show where it belongs, so a small sample would move most existing keys. */
+export async function addNewestRecords(
+  sample: Windows,
+  { client, topic }: { client: KafkaClient; topic: string },
+): Promise<Windows> {
+  const cached = extendedSamples.get(sample)
+  if (cached !== undefined) return cached
+  const signal = AbortSignal.timeout(newestTimeoutMs)
+  const { taken } = await sampleNewestByPartition(client, topic, { count: newestRecordsMax, signal })
+  const extended = [...sample, taken.map(({ record, partition }) => ({ ...record, partition }))]
+  extendedSamples.set(sample, extended)
+  return extended
 }

@@ -139,8 +139,12 @@ it('keeps the keys of mixed producers in their partitions, and hashes new ones a
     )
       return false
     const mixed = { ...target, partitioner: 'mixed' } as const
+    const isSourceProven = source.ids.length >= manyKeys && source.partitionCount >= 6
+    const known = ['murmur2', 'crc32'] as const
+    const ofSource = known.filter(it => isSourceProven && it === source.partitioner)
+    const forNewKeys = ofSource.length > 0 ? ofSource : known
     const listAllowed = (id: number) =>
-      (mixed.ids.includes(id) ? (['mixed'] as const) : (['murmur2', 'crc32'] as const)).map(partitioner =>
+      (mixed.ids.includes(id) ? (['mixed'] as const) : forNewKeys).map(partitioner =>
         findPartition({ ...target, partitioner }, id),
       )
     return !runCopy({ source, target: mixed, isFromFile: false }).every((result, id) =>
