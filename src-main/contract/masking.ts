@@ -80,8 +80,11 @@ export const nameReview = nameAnswer.extend({ notMaps: nameAnswer.shape.maps.opt
 /** What to mask. A rules file has the same properties. */
 export const maskingRules = z
   .strictObject({
-    /** Set for a rules file of version 1, in which all fields with the same kind of pseudonym share one domain. */
-    version: z.literal(1).optional(),
+    /**
+     * Set for an older rules file, whose pseudonyms must not change. With 1, all fields with the same kind of pseudonym share one domain.
+     * With 1 and 3, a field's name does not join it to another topic, and each spelling of an email address gets an unrelated pseudonym.
+     */
+    version: z.literal([1, 3]).optional(),
     /** Masks every key, value field and header value. */
     anonymize: z.boolean().optional(),
     /** Masks every field that looks private. */
@@ -119,6 +122,8 @@ export const commandMaskingSecret = z.string().min(1).optional()
 
 /** The decisions that a masked copy made before it started writing. They are saved, so that a resumed copy masks in the same way. */
 export const maskingState = z.object({
+  /** Set if the copy has the pseudonyms of this version of the rules file, and not those of an older one. */
+  version: z.literal(4).optional(),
   /**
    * Without a `domain` in its rule, a field has a domain that is named after its topic and path. Fields that were found to hold the same
    * values share one. For example, `['orders:value.customerid', 'customers:key']` makes the first field use the domain of the second.

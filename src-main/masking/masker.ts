@@ -5,10 +5,12 @@
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../contract/masking.ts'
 import type { MaskReport } from '../contract/slice-contents.ts'
 import type { NamesToReview } from '../contract/views/masking.ts'
+import { newestRulesVersion } from '../shared/wording/rules-file.ts'
 import { Domains } from './domains/domains.ts'
 import { commonPartitioners, createPartitionFilters } from './key-partitioning.ts'
 import { Pseudonyms } from './pseudonyms/pseudonyms.ts'
 import { describeKeys } from './survey/describe-keys.ts'
+import { listDataKeys } from './survey/names/data-names.ts'
 import { listNames } from './survey/names/list-names.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
 import { listSurveyWarnings } from './reports/survey-warnings.ts'
@@ -38,6 +40,8 @@ export class Masker {
   readonly #masking: Masking
   readonly #domains: Domains
   readonly #earlier: MaskingState | undefined
+  /** The version of the rules file format whose pseudonyms this run produces. */
+  readonly #version: number
   readonly #partitioners: NonNullable<MaskingState['partitioners']> = []
   /** What happens to records that cannot be masked, and to times. */
   readonly #treatment: MaskingTreatment
@@ -59,7 +63,8 @@ export class Masker {
     const keysKeepingPartitions = [...keysBySurvey]
       .filter(([survey]) => mayKeepPartitions(masking, survey.name))
       .map(([, keys]) => keys)
-    const pseudonyms = new Pseudonyms(secret, createPartitionFilters(keysKeepingPartitions))
+    this.#version = earlier === undefined ? (masking.version ?? newestRulesVersion) : (earlier.version ?? 3)
+    const pseudonyms = new Pseudonyms(secret, createPartitionFilters(keysKeepingPartitions), this.#version)
 
     const createTopicMasker = (survey: TopicSurvey) =>
       new TopicMasker(survey, { domains, pseudonyms, treatment, hashes: keysBySurvey.get(survey)?.hashes ?? [] })
@@ -85,13 +90,15 @@ export class Masker {
   }
 
   listNames(): (NamesToReview & { readonly topic: string })[] {
-    return this.surveys.map(({ name, tree }) => ({ topic: name, ...listNames(tree) }))
+    const dataKeys = listDataKeys(this.surveys.map(survey => survey.tree))
+    return this.surveys.map(({ name, tree }) => ({ topic: name, ...listNames(tree, dataKeys) }))
   }
 
   /** What a resumed run needs in order to produce the same pseudonyms. It has names of fields, but no values. */
   state(): MaskingState {
     const { joins, hexDomains } = this.#domains
     return {
+      ...(this.#version === newestRulesVersion && { version: newestRulesVersion }),
       joins: [...joins],
       // Only earlier releases guessed names. A copy that they started may be resumed more than once.
       maps: this.#earlier?.maps ?? [],

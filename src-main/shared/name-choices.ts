@@ -70,4 +70,4 @@ export function addUnsampled(groups: readonly NameGroup[], answer: NameAnswer | 
 }
 
 /** Other groups, such as the names of headers, have no path for which a rule could declare a map. */
-export const canBeMap = ({ object }: NameGroup): boolean => /^(?:key|value|header[.[])/.test(object)
+export const canBeMap = ({ object }: Pick<NameGroup, 'object'>): boolean => /^(?:key|value|header[.[])/.test(object)

@@ -11,7 +11,7 @@ import { writeJsonFile } from '../settings/json-file.ts'
 export type ResumeTarget = z.output<typeof resumeTarget>
 
 /** Raise it when pseudonyms or selections change, so that an earlier release cannot continue the copy with its own. */
-export const resumeFileVersion = 6
+export const resumeFileVersion = 7
 
 /** The position is null when the copy is complete. */
 export function writeResumeFile({ path, fields }: ResumeTarget, position: CopyPosition | ImportPosition | null): void {

@@ -23,21 +23,24 @@ describe('slice --anonymize', () => {
   it('reads a rules file that the mask command wrote, and reports what it keeps', async () => {
     const rules = join(cluster.folder, 'rules.json')
     await cluster.command(['mask', 'debezium-sql', '--anonymize', '--keep', 'value.after.email', '--out', rules])
-    expect(JSON.parse(readFileSync(rules, 'utf8'))).toMatchObject({ version: 3, anonymize: true })
+    expect(JSON.parse(readFileSync(rules, 'utf8'))).toMatchObject({ version: 4, anonymize: true })
     const { stdout } = await takeSlice(cluster, ['--topic', 'debezium-sql', '--mask-file', rules])
     expect(stdout).toMatch(/looks private: value.after.email, because it holds email addresses\n[^]*kept: value.after.email\n/)
-    writeFileSync(rules, '{"version":4,"anonymize":true}')
-    expect((await takeSlice(cluster, ['--topic', 'debezium-sql', '--mask-file', rules])).stderr).toContain('but not 4')
+    writeFileSync(rules, '{"version":5,"anonymize":true}')
+    expect((await takeSlice(cluster, ['--topic', 'debezium-sql', '--mask-file', rules])).stderr).toContain('but not 5')
   })
 
-  it('writes version 1 only for the rules of such a file, because its pseudonyms differ', async () => {
+  it('writes an older version only for the rules of such a file, because its pseudonyms differ', async () => {
     const locate = (name: string) => join(cluster.folder, `${name}.json`)
     const mask = (name: string, ...words: string[]) => cluster.command(['mask', 'debezium-sql', ...words, '--out', locate(name)])
     const readRules = (name: string) => JSON.parse(readFileSync(locate(name), 'utf8')) as object
     await mask('new', '--mask', 'value.after.email')
     writeFileSync(locate('first'), '{"rules":[{"field":"value.after.email"}]}')
     await mask('rewritten', '--mask-file', locate('first'))
-    expect([readRules('new'), readRules('rewritten')]).toMatchObject([{ version: 3 }, { version: 1 }])
+    expect([readRules('new'), readRules('rewritten')]).toMatchObject([{ version: 4 }, { version: 1 }])
+    writeFileSync(locate('second'), '{"version":2,"anonymize":true}')
+    await mask('second-rewritten', '--mask-file', locate('second'))
+    expect(readRules('second-rewritten')).toMatchObject({ version: 3 })
     expect((await mask('raised', '--mask-file', locate('first'), '--anonymize')).stderr).toContain('give it "version": 2 first')
   })
 
@@ -190,7 +193,7 @@ describe('the review of names', () => {
     await createComputer().run('mask shifts pay --anonymize --confirm-names --out ci.json', 'map 4\ny\n')
     const path = join(cluster.folder, 'ci.json')
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({
-      version: 3,
+      version: 4,
       anonymize: true,
       names: [
         { topic: 'shifts', keep: ['zlecenie', 'godziny', 'id'] },

@@ -50,7 +50,7 @@ export const copyPosition = z.object({
 
 /** Everything in the file of `copy --resume` that stays the same while the copy proceeds. */
 export const resumeFields = z.object({
-  version: z.literal([1, 2, 3, 4, 5, 6]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7]),
   /** The options that select the records and their destination, as the user typed them. */
   choice: z.string(),
   /** The times as resolved in the first run, because a relative time such as `-15m` has moved since. */

@@ -15,6 +15,7 @@ import {
   type Joins,
 } from './domain-names.ts'
 import { findJoinedFields, findRepeatedFields, isIdField, isInKey, maskRepetitions, type FieldPair } from './field-joins.ts'
+import { findNamedReferences } from './named-references.ts'
 import type { Domain } from '../pseudonyms/domain.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 import { normalizeName } from '../survey/field-rules.ts'
@@ -41,7 +42,7 @@ export class Domains {
   /** `earlier` is the state of an interrupted run, whose pseudonyms this run must match. */
   constructor(surveys: readonly TopicSurvey[], masking: Masking, earlier?: MaskingState) {
     this.#shiftsTimes = masking.times === 'shift'
-    const { fields, foundJoins, possiblyJoined } = findJoins(surveys)
+    const { fields, foundJoins, possiblyJoined } = findJoins(surveys, masking)
     this.possiblyJoined = possiblyJoined
     const hasVersion1RulesFile = masking.version === 1
     if (earlier !== undefined) this.joins = new Map(earlier.joins)
@@ -96,7 +97,7 @@ interface FoundJoins {
 }
 
 /** Finds the fields that must share a domain. Also marks a field as masked if it repeats a masked one, which it would reveal. */
-function findJoins(surveys: readonly TopicSurvey[]): FoundJoins {
+function findJoins(surveys: readonly TopicSurvey[], { version }: Masking): FoundJoins {
   // Some fields are equal within a record, such as the key and `value.id`.
   const repeatedPairs = surveys.flatMap(findRepeatedFields)
   maskRepetitions(repeatedPairs)
@@ -105,7 +106,16 @@ function findJoins(surveys: readonly TopicSurvey[]): FoundJoins {
   // Others have the same values across records or topics.
   const fields = surveys.flatMap(survey => survey.tree.listNodes()).filter(node => node.isMasked && node.stats.values > 0)
   const { joined, possiblyJoined } = findJoinedFields(fields)
-  return { fields, foundJoins: mergeJoinedFields(fields, [...maskedRepeatedPairs, ...joined]), possiblyJoined }
+
+  // Rules files before version 4 must keep their pseudonyms.
+  const references = version === undefined ? findNamedReferences(fields) : []
+  const referringFields = new Set(references.map(([field]) => field))
+  return {
+    fields,
+    foundJoins: mergeJoinedFields(fields, [...maskedRepeatedPairs, ...joined, ...references]),
+    // A field whose name says what it refers to is equal to other ids only by chance.
+    possiblyJoined: possiblyJoined.filter(pair => !pair.some(field => referringFields.has(field))),
+  }
 }
 
 /** Whether one of the user's masking rules names exactly this field, and not one that contains it. */

@@ -18,7 +18,7 @@ export const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(p
 /** Whether the field is in the record's key, is the key of a map, or has a name such as `customerId`. */
 export const isIdField = (node: FieldNode): boolean => isInKey(node) || node.isMapKey || hasIdName(node.path)
 
-const hasMostlyLowEntropy = ({ lowEntropyValues, values }: SurveyedFieldStats): boolean => lowEntropyValues > values / 2
+export const hasMostlyLowEntropy = ({ lowEntropyValues, values }: SurveyedFieldStats): boolean => lowEntropyValues > values / 2
 
 const equalRecordsShareMin = 0.9
 

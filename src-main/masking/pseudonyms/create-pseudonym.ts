@@ -59,6 +59,20 @@ function replaceEmailAddress(original: Original): string {
   return findAcceptable(() => `${nextLocalPart()}@example.invalid`, original)
 }
 
+/**
+ * Changes the case of some letters in `pseudonym`, which is that of the original in lower case. Spellings of one address thus match if
+ * case is ignored, but remain different keys, each in its own partition.
+ */
+export function varyEmailCase(original: Original, pseudonym: string): string {
+  const alphabets = Array.from(pseudonym.slice(0, emailLocalPartChars), letter => letter + letter.toUpperCase())
+  const nextLocalPart = drawTexts(original, alphabets)
+  const { expectedTries, accepts } = original.partitionFilter
+  return findAcceptable(() => nextLocalPart() + pseudonym.slice(emailLocalPartChars), original, {
+    expectedTries,
+    accepts: candidate => candidate !== pseudonym && accepts(candidate),
+  })
+}
+
 const replaceHexDigits = (original: Original): string =>
   pickFromShape(original, createTextShape(original.text, listHexAlphabets(original.text)))
 

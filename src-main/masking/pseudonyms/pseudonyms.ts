@@ -3,11 +3,13 @@
 //
 // A time is replaced in one of two ways. An event time, such as `createdAt`, is shifted by the same number of days as all other event
 // times, which keeps the order of events. Any other time, such as a birthday, gets an unrelated pseudonym.
-import { createPseudonym } from './create-pseudonym.ts'
+import { newestRulesVersion } from '../../shared/wording/rules-file.ts'
+import { createPseudonym, varyEmailCase } from './create-pseudonym.ts'
 import { isDateNear, mayBeTime } from './date-text.ts'
 import { deriveShiftDays, findUnitNearTimestamp } from './dates.ts'
 import {
   anyPartition,
+  emailDomain,
   findValueDomain,
   hexIdDomain,
   isTimeUnit,
@@ -43,11 +45,14 @@ export class Pseudonyms {
   readonly shiftDays: number
   readonly keyring: Keyring
   readonly #partitionFilters: PartitionFilters
+  readonly #joinsEmailSpellings: boolean
   readonly #domains = new Map<Domain, DomainPseudonyms>()
   /** The domains of record keys have their own budget. Their pseudonyms are expensive, and must not be evicted by cheaper ones. */
   readonly #cachedBytes = { keys: 0, others: 0 }
 
-  constructor(secret: string, partitionFilters: PartitionFilters) {
+  /** `version` is that of the rules file format. */
+  constructor(secret: string, partitionFilters: PartitionFilters, version: number = newestRulesVersion) {
+    this.#joinsEmailSpellings = version >= 4
     this.keyring = new Keyring(secret)
     this.#partitionFilters = partitionFilters
     this.shiftDays = deriveShiftDays(this.keyring.domain('time shift'))
@@ -114,7 +119,11 @@ export class Pseudonyms {
     const shiftDays = isEventTime(type, domain, isRecentDate) ? this.shiftDays : 0
     const partitionFilter = createPartitionFilter?.(text, type) ?? anyPartition
     const replaceHexId = this.#replaceHexId
-    return createPseudonym({ text, type, domain, secretKey, partitionFilter, shiftDays, replaceHexId, onFf1Search })
+    const original = { text, type, domain, secretKey, partitionFilter, shiftDays, replaceHexId, onFf1Search }
+    const baseText = domain === emailDomain && this.#joinsEmailSpellings ? text.toLowerCase() : text
+    if (baseText === text) return createPseudonym(original)
+    const baseFilter = createPartitionFilter?.(baseText, type) ?? anyPartition
+    return varyEmailCase(original, createPseudonym({ ...original, text: baseText, partitionFilter: baseFilter }))
   }
 
   /** Pseudorandom bytes that depend on the value and its domain. */

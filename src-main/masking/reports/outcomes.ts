@@ -61,7 +61,7 @@ function isWhollyOrPartlyKept({ node, before, after, type }: DecodedOutcome): bo
 }
 
 /** Matches the pseudonym of an email address. It is removed before the privacy check, which would take it for a real address. */
-const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
+const emailPseudonymPattern = /[A-Za-z]{15}@example\.invalid/g
 
 /** Counts a kept value, and runs the privacy check on it if its type can hold private data and can be read. */
 function countKept({ before, after, type }: DecodedOutcome, tally: FieldTally): void {

@@ -3,7 +3,7 @@
 import type { Masking } from '../../contract/masking.ts'
 import { generalizeMapPaths } from '../map-paths.ts'
 
-export const newestRulesVersion = 3
+export const newestRulesVersion = 4
 
 /** Returns the oldest version of the file format that supports all of these options. */
 export function findRulesVersion({ anonymize, proposed, keep, keepSafe, rules, names }: Masking): number {
@@ -35,7 +35,7 @@ export function foldAnswers({ answers = [], ...masking }: Masking): Masking {
   return { ...masking, names: [...otherNames, ...answeredNames], rules: [...rules, ...mapRules] }
 }
 
-/** Rules of version 1 keep that version, because their pseudonyms depend on it. */
+/** Rules from an older file keep their version, because their pseudonyms depend on it. */
 export function formatRulesFile(options: Masking): string {
   // `unmaskable` and `times` are options of a single run, so they are not saved.
   const { version = newestRulesVersion, unmaskable: _unmaskable, times: _times, ...content } = foldAnswers(options)

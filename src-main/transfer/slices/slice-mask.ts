@@ -37,7 +37,8 @@ export async function createSliceMask(
     readBatches(topic, async ({ partition, batches }) => {
       await addToSurvey(batches.flatMap(batch => readRecords(batch, partition, codecs)))
     })
-  const anonymizer = request.masking.anonymize === true ? new SliceAnonymizer(request.secret, groups) : undefined
+  const anonymizer =
+    request.masking.anonymize === true ? new SliceAnonymizer(request.secret, groups, request.masking.version) : undefined
   const schemaHeaders = anonymizer && findSchemaId && new SchemaHeaders(source.schemas, findSchemaId)
   // This runs the survey, by calling `scanTopic`, and creates a masker for each topic.
   const masker = await openMasker(source, { ...request, surroundings: anonymizer }, topics, scanTopic)

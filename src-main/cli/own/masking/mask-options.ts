@@ -131,7 +131,7 @@ const spansTopics = (rules: readonly MaskRule[]): boolean =>
 
 function readRulesFile(path: string, io: CommandIo): Masking {
   const { version = 1, ...content } = readJsonObject(io, path) as { readonly version?: unknown }
-  if (version !== 1 && version !== 2 && version !== newestRulesVersion)
+  if (version !== 1 && version !== 2 && version !== 3 && version !== newestRulesVersion)
     throw new CommandFailure(
       `${path}: this release reads the versions 1 to ${newestRulesVersion}, but not ${JSON.stringify(version)}`,
     )
@@ -142,11 +142,13 @@ function readRulesFile(path: string, io: CommandIo): Masking {
     const newerFields = neededVersion === 2 ? 'anonymize, proposed, keep and domain' : 'keepSafe and names'
     throw new CommandFailure(`${path}: ${newerFields} need "version": ${neededVersion}`)
   }
+  if (version === newestRulesVersion) return data
   // In version 1, all fields of the same kind shared their pseudonyms, so that topics could still be joined after masking. A file whose
   // rules span several topics keeps that behaviour. A file for one topic doesn't need it, because each run detects which fields have the
   // same values. Returning `version` turns the old behaviour on.
   const needsVersion1Pseudonyms = version === 1 && spansTopics(data.rules)
-  if (!needsVersion1Pseudonyms) return data
+  // Versions 2 and 3 have the same pseudonyms.
+  if (!needsVersion1Pseudonyms) return { ...data, version: 3 }
   io.printError(`Note: ${path} has version 1, so its fields of the same kind share their pseudonyms. Version 2 separates them.`)
   return { ...data, version }
 }

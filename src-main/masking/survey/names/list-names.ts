@@ -1,16 +1,19 @@
 // Lists the names of a topic for the user's review, and stops a run that has unreviewed ones.
 import { FailureError } from '../../../contract/failure.ts'
 import type { NameGroup, NamesToReview, ReviewedName } from '../../../contract/views/masking.ts'
+import { canBeMap } from '../../../shared/name-choices.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import type { FieldNode, FieldTree } from '../field-node.ts'
+import { containsDataKey, hasDataKey, listDataKeys } from './data-names.ts'
 import { isCommonName, isUnmistakablyData, looksLikeData } from './name-forms.ts'
 
 /** An answer about a name holds for the whole topic, so the entries of an undeclared map need not all list their fields. */
 const groupsPerNameMax = 5
 const listedTopicsMax = 10
 
-export function listNames(tree: FieldTree): NamesToReview {
+/** `dataKeys` are those of all topics in the run, because a header may name a user of another topic. */
+export function listNames(tree: FieldTree, dataKeys: readonly string[] = listDataKeys([tree])): NamesToReview {
   const { confirmedNames, answers, maps } = tree.names
   const groups = new Map<string, NameGroup>()
   const commonNames = new Set<string>()
@@ -36,7 +39,7 @@ export function listNames(tree: FieldTree): NamesToReview {
     const newNames = isMap
       ? []
       : node.listNotedNames().filter(name => isToReview(node, name) && isNew(name) && isDecidedByUser(name))
-    const names = [...(earlier?.names ?? []), ...newNames.filter(hasRoom).map(name => describeName(node, name))]
+    const names = [...(earlier?.names ?? []), ...describeNames(node, newNames.filter(hasRoom), dataKeys)]
     const hasMore = !isMap && (node.hasUnlistedNames || earlier?.hasMore === true)
     if (names.length > 0 || isMap || hasMore) groups.set(node.path, { object: node.path, names, isMap, hasMore })
   }
@@ -46,19 +49,28 @@ export function listNames(tree: FieldTree): NamesToReview {
 /** A schema may have declared the name since it was noted. */
 const isToReview = (object: FieldNode, name: string): boolean => object.members.get(name)?.isDeclaredName !== true
 
-function describeName(object: FieldNode, name: string): ReviewedName {
-  return { name, state: object.judgeName(name), looksLikeData: looksLikeData(name) || object.earlierMapKeys?.has(name) === true }
+function describeNames(object: FieldNode, names: readonly string[], dataKeys: readonly string[]): ReviewedName[] {
+  const hasDataSibling = hasDataKey(object)
+  // Header names and consumer groups are listed together, but are not the keys of one object.
+  const isAroundRecords = !canBeMap({ object: object.path })
+  const isSuspect = (name: string): boolean => (isAroundRecords ? containsDataKey(name, dataKeys) : hasDataSibling)
+  return names.map(name => ({
+    name,
+    state: object.judgeName(name),
+    looksLikeData: looksLikeData(name) || isSuspect(name) || object.earlierMapKeys?.has(name) === true,
+  }))
 }
 
 const listUnreviewed = ({ names }: NameGroup): string[] => names.filter(it => it.state === 'unreviewed').map(it => it.name)
 
-export const findUnreviewedGroups = (tree: FieldTree): NameGroup[] =>
-  listNames(tree).groups.filter(group => group.hasMore || listUnreviewed(group).length > 0)
+export const findUnreviewedGroups = (tree: FieldTree, dataKeys?: readonly string[]): NameGroup[] =>
+  listNames(tree, dataKeys).groups.filter(group => group.hasMore || listUnreviewed(group).length > 0)
 
 /** Throws one failure for all topics. Its message and hint have no names, because they end up in logs. */
 export function assertNamesReviewed(trees: readonly FieldTree[]): void {
+  const dataKeys = listDataKeys(trees)
   const unreviewedNames = trees
-    .map(tree => ({ topic: tree.topic, groups: findUnreviewedGroups(tree) }))
+    .map(tree => ({ topic: tree.topic, groups: findUnreviewedGroups(tree, dataKeys) }))
     .filter(it => it.groups.length > 0)
   if (unreviewedNames.length === 0) return
   const counts = unreviewedNames.map(({ topic, groups }) => {

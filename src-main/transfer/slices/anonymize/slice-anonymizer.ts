@@ -50,8 +50,8 @@ export class SliceAnonymizer implements Surroundings {
   readonly #replacedGroups = new Set<string>()
   readonly #connectSchemas = new Map<string, string>()
 
-  constructor(secret: string, selectedGroups: SelectedGroups) {
-    this.#pseudonyms = new Pseudonyms(secret, new Map())
+  constructor(secret: string, selectedGroups: SelectedGroups, rulesVersion?: number) {
+    this.#pseudonyms = new Pseudonyms(secret, new Map(), rulesVersion)
     this.#selectedGroups = selectedGroups
   }
 
