@@ -7,6 +7,7 @@ import { Unmaskable } from '../../../src-main/masking/unmaskable.ts'
 import { Masker } from '../../../src-main/masking/masker.ts'
 import { DistinctValueBudget } from '../../../src-main/masking/survey/distinct-sample.ts'
 import { findUnreviewedGroups } from '../../../src-main/masking/survey/names/list-names.ts'
+import { looksLikeData } from '../../../src-main/masking/survey/names/name-forms.ts'
 import { TopicSurvey } from '../../../src-main/masking/survey/survey.ts'
 import type { TopicMasker } from '../../../src-main/masking/topic-masker.ts'
 import type { SurveyedRecord, RecordParts } from '../../../src-main/masking/topic-parts.ts'
@@ -80,13 +81,13 @@ export function surveyUnreviewed(
   return survey
 }
 
-/** Surveys a topic after a review that accepts the suggestions, and also unticks the canaries. */
+/** Surveys a topic after a review that replaces only the canaries and the names whose own form looks like data. */
 export function surveyOf(topic: SampledTopic, rules: Masking, schemas: SchemaSources = {}): TopicSurvey {
   const first = surveyUnreviewed(topic, rules, schemas)
   first.finish()
   const groups = findUnreviewedGroups(first.tree)
   const names = groups.flatMap(group => group.names).filter(it => it.state === 'unreviewed')
-  const isData = (it: ReviewedName) => it.looksLikeData || /^zq[a-z]{12}$/.test(it.name)
+  const isData = (it: ReviewedName) => looksLikeData(it.name) || /^zq[a-z]{12}$/.test(it.name)
   const answer = {
     topic: topic.name,
     keep: names.filter(it => !isData(it)).map(it => it.name),
