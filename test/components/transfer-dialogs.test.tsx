@@ -258,6 +258,29 @@ it('reports an export that fails, and keeps its path for the next attempt', asyn
   expect(screen.getByRole('textbox', { name: 'File' })).toHaveProperty('value', path)
 })
 
+it.each([
+  ['a.csv', undefined, 'csv'],
+  ['a.raw.jsonl', undefined, 'raw'],
+  ['a.txt', undefined, 'jsonl'],
+  ['a.jsonl', 'CSV', 'csv'],
+  ['a.csv', 'JSON lines', 'jsonl'],
+])('exports to %s with the chosen format %s as %s', async (path, choice, format) => {
+  const { user, bridge } = await renderComponent(
+    <FileExport request={target} onClose={() => undefined}>
+      {null}
+    </FileExport>,
+    { 'app.info': neverRespond, 'transfer.export': neverRespond },
+  )
+  await user.clear(screen.getByRole('textbox', { name: 'File' }))
+  await user.paste(path)
+  if (choice !== undefined) {
+    await user.click(screen.getByRole('combobox', { name: 'Format' }))
+    await user.click(screen.getByRole('option', { name: new RegExp(`^${choice}`) }))
+  }
+  await user.click(screen.getByRole('button', { name: 'Export' }))
+  await waitFor(() => expect(bridge.inputs('transfer.export')).toMatchObject([{ path, format }]))
+})
+
 const byTotal = { by: 'total', descending: true }
 
 it.each([

@@ -1,12 +1,13 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { alterConfigs, describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
 import { deleteRecordsBefore } from '../../broker-core/client/admin/delete-records.ts'
 import { createTopics, deleteTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { ColumnTypes } from '../../src-main/transfer/import/column-types.ts'
 import { prepareContents } from '../../src-main/startup/contents/prepare-contents.ts'
 import { freePortRun } from '../helpers/system/free-ports.ts'
 import { batchAt, topicOf, writeBundle } from '../helpers/data/slices.ts'
@@ -74,6 +75,32 @@ it('names the seed records that have left the file, changed their order or key, 
   const files = { 'a.csv': 'id,name\n1,book' }
   await up(keyedBy('id'), files)
   expect(await up(keyedBy('name'), files)).toEqual({ ...nothing, skipped: [expect.stringContaining('with another key')] })
+})
+
+const tableProject = ['topics: [prices]', 'seeds: [{topic: prices, file: a.csv}]']
+
+it.each([
+  ['0.7.0', 'sku,weight\nS1,0.125', '{"sku":"S1","weight":"0.125"}'],
+  ['0.8.0', 'sku,weight\nS1,1.125', '{"sku":"S1","weight":"1.125"}'],
+  ['0.8.0', 'size,value\nM,10', '10'],
+  ['0.8.0', 'size,value\nM,"{""a"":1}"', '{"a":1}'],
+])('accepts the rows that %s has seeded from %j as %s', async (_release, text, value) => {
+  const earlierReading = vi.spyOn(ColumnTypes.prototype, 'toJson').mockReturnValue(Buffer.from(value))
+  await up(tableProject, { 'a.csv': text }).finally(() => earlierReading.mockRestore())
+  expect(await up(tableProject, { 'a.csv': text })).toEqual({ ...nothing, notes: [expect.stringContaining('up --fresh')] })
+})
+
+it.each([
+  ['key,size,message\nS1,M,10', 'Not imported: “size”'],
+  ['size,value\n38,a\n40,b\nM,c', 'Not imported: “size”'],
+  ['key,value\n1.2e+18,a', 'dropped its last digits'],
+])('still seeds %j, with a note', async (text, note) => {
+  expect(await up(tableProject, { 'a.csv': text })).toMatchObject({ skipped: [], notes: [expect.stringContaining(note)] })
+})
+
+it('does not accept seeded rows whose column has been renamed', async () => {
+  await up(tableProject, { 'a.csv': 'sku,weight\nS1,5' })
+  expect((await up(tableProject, { 'a.csv': 'sku,mass\nS1,5' })).skipped).toEqual([expect.stringContaining('another encoding')])
 })
 
 it('removes the configs that have left the file, and names other leftovers, but not what applications have created', async () => {

@@ -183,7 +183,7 @@ describe('import -', () => {
   it('imports all of a pipe or nothing', async () => {
     await cluster.createTopics(['spooled'])
     expect(await importInput('{"value":"a"}\n{"value":')).toMatchObject(failure('Nothing was imported: line 2'))
-    expect(await importInput('')).toMatchObject(failure('the input is empty'))
+    expect(await importInput('')).toMatchObject(failure('the input has no records'))
     expect(await importInput('{"value":"b"}\n')).toMatchObject({ status: 0 })
     expect(await cluster.waitForRecords('spooled', 1)).toMatchObject([{ value: 'b' }])
   })

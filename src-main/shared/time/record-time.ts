@@ -1,5 +1,5 @@
 // Formats the timestamps of records, and detects those that a producer has written in another unit than milliseconds.
-import { formatLocalTime } from './time-zone.ts'
+import { formatLocalTime, formatUtcOffset, zoneOffsetMs } from './time-zone.ts'
 
 /** Timestamps should be in milliseconds, but many producers use their language's native unit instead. */
 type TimeUnit = 'seconds' | 'microseconds' | 'nanoseconds'
@@ -54,19 +54,28 @@ export function formatRecordTime(timestampMs: number, timeZone: string): string 
 const minuteMs = 60_000
 
 /** Like `formatRecordTime`, for many records. Neighbours mostly share their minute, which is therefore formatted once. */
-export function createRecordTimeFormat(timeZone: string): (timestampMs: number) => string {
+export function createRecordTimeFormat(timeZone: string, { withOffset = false } = {}): (timestampMs: number) => string {
+  const formatOffset = (timestampMs: number) =>
+    withOffset && timestampMs !== noTimestamp && detectOddTime(timestampMs) === undefined
+      ? formatUtcOffset(zoneOffsetMs(timestampMs, timeZone))
+      : ''
   let minuteFromMs = Number.NaN
   let minuteText = ''
+  let offsetText = ''
   const format = (timestampMs: number): string => {
     // In this range, all zones differ from UTC by whole minutes.
-    if (!isPlausibleTime(timestampMs)) return formatRecordTime(timestampMs, timeZone)
+    if (!isPlausibleTime(timestampMs)) return formatRecordTime(timestampMs, timeZone) + formatOffset(timestampMs)
     const fromMs = Math.floor(timestampMs / minuteMs) * minuteMs
-    if (fromMs !== minuteFromMs) minuteText = formatRecordTime(fromMs, timeZone).slice(0, -'00.000'.length)
+    if (fromMs !== minuteFromMs) {
+      minuteText = formatRecordTime(fromMs, timeZone).slice(0, -'00.000'.length)
+      offsetText = formatOffset(fromMs)
+    }
     minuteFromMs = fromMs
     const ms = (timestampMs - fromMs) | 0
     return (
       minuteText +
-      String.fromCharCode(digitOf(ms, 10_000), digitOf(ms, 1_000), point, digitOf(ms, 100), digitOf(ms, 10), digitOf(ms, 1))
+      String.fromCharCode(digitOf(ms, 10_000), digitOf(ms, 1_000), point, digitOf(ms, 100), digitOf(ms, 10), digitOf(ms, 1)) +
+      offsetText
     )
   }
   let last = { timestampMs: Number.NaN, text: '' }

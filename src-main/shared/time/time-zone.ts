@@ -58,12 +58,13 @@ export function resolveLocalTime(asUtc: number, timeZone: string): ResolvedLocal
   return {
     timestampMs,
     note: 'this time occurs twice when the clocks change: using the first',
-    occurrences: matches.map(ms => `${localTime} ${formatUtcOffset(asUtc - ms)}`),
+    occurrences: matches.map(ms => `${localTime} UTC${formatUtcOffset(asUtc - ms)}`),
   }
 }
 
-const formatUtcOffset = (offsetMs: number): string =>
-  `UTC${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`
+/** For example `+02:00`. */
+export const formatUtcOffset = (offsetMs: number): string =>
+  `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`
 
 /** For example `2026-11-20 14:03:00.012`. It is several times faster than `Intl`, which matters for an export. */
 export const formatLocalTime = (ms: number, timeZone: string): string =>

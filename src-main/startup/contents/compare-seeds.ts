@@ -4,6 +4,8 @@ import { OffsetMap } from '../../../broker-core/broker/storage/compaction/offset
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { partitionOfKey } from '../../../broker-core/client/producer/partitioners.ts'
 import { recordsOf, type RecordView } from '../../../broker-core/kafka/records/record-reader.ts'
+import { isObject } from '../../shared/json/is-object.ts'
+import { tryParseJson } from '../../shared/json/try-parse-json.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { ContentsReport } from './contents-target.ts'
 import { fetchSettledRange, readBatches, type SeedRun } from './seed-ledger.ts'
@@ -26,10 +28,32 @@ const isSame = (a: Uint8Array | null, b: Uint8Array | null): boolean => (a && b 
 const readSchemaId = (bytes: Uint8Array | null): number | undefined =>
   bytes?.[0] === 0 && bytes.length >= 5 ? new DataView(bytes.buffer, bytes.byteOffset).getInt32(1) : undefined
 
+function parseRow(value: Uint8Array | null): Readonly<Record<string, unknown>> | undefined {
+  const row = value && tryParseJson(Buffer.from(value.subarray(readSchemaId(value) === undefined ? 0 : 5)).toString())
+  return isObject(row) ? row : undefined
+}
+
+/**
+ * A row's id proves that its cells are unchanged, but says nothing about the header or the schema. If those are unchanged too, the
+ * values differ only in how the cells were read, which depends on the release and on the other rows.
+ */
+function isSameRow(stored: Uint8Array | null, declared: Uint8Array | null): boolean {
+  if (readSchemaId(stored) !== readSchemaId(declared)) return false
+  const storedRow = parseRow(stored)
+  if (stored === null || storedRow === undefined) return true
+  const declaredRow = parseRow(declared) ?? {}
+  const isSingleCell = Object.values(declaredRow).includes(Buffer.from(stored).toString())
+  return isSingleCell || Object.keys(storedRow).join() === Object.keys(declaredRow).join()
+}
+
+/** This is no failure, because the topic has the file's rows. */
+const readDifferently = 'with other columns or types'
+
 /** Returns how a stored record differs from the one that would be seeded now, other than by the version of its schema. */
 function describeChange(stored: RecordView, declared: EncodedSeed, topic: ComparedTopic): string | undefined {
   for (const part of ['key', 'value'] as const) {
     if (isSame(stored[part], declared[part])) continue
+    if (part === 'value' && declared.source.isTable === true && isSameRow(stored.value, declared.value)) return readDifferently
     const storedId = readSchemaId(stored[part])
     const declaredId = readSchemaId(declared[part])
     if (storedId === undefined || declaredId === undefined || storedId === declaredId)
@@ -125,7 +149,11 @@ export async function compareSeeds(client: KafkaClient, topic: ComparedTopic, re
     else if (records !== undefined && !isReplaced(records.read(index))) missingCount += 1
   const describeChanged = (changedCount: number, change: string) =>
     `${name} has ${plural(changedCount, 'seed record')} ${change} than the file would give.`
-  for (const [change, changedCount] of changeCounts) report.skipped.push(describeChanged(changedCount, change))
+  for (const [change, changedCount] of changeCounts) {
+    const sentence = describeChanged(changedCount, change)
+    if (change === readDifferently) report.notes.push(`${sentence} To start again from the file, run up --fresh.`)
+    else report.skipped.push(sentence)
+  }
   const sentences = [
     undeclaredCount > 0 && `${name} has ${plural(undeclaredCount, 'seed record')} that the file no longer declares.`,
     !isBlocked &&

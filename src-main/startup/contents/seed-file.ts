@@ -8,7 +8,7 @@ import { parseExportedEnvelope } from '../../records/produce/write-check/exporte
 import { toValueLayout } from '../../records/produce/write-check/value-types.ts'
 import type { Seed } from '../../settings/project/cluster-description.ts'
 import { guessImportFormat } from '../../shared/import-format.ts'
-import { findFields } from '../../transfer/import/known-fields.ts'
+import { findFields, listUnusedColumns } from '../../transfer/import/known-fields.ts'
 import { emptyParseOptions, openRecordFile } from '../../transfer/import/open-record-file.ts'
 import { type ReadRecord, type RecordFile, validateRecords } from '../../transfer/import/record-file.ts'
 import { type ImportedRecord, utf8 } from '../../transfer/imported-record.ts'
@@ -18,7 +18,8 @@ import type { SourceTexts } from './seed-records.ts'
 
 type FileSeed = Extract<Seed, { kind: 'file' }>
 
-const chooseFormat = ({ file, keySeparator }: FileSeed) => (keySeparator === undefined ? guessImportFormat(file.name) : 'text')
+export const chooseFormat = ({ file, keySeparator }: FileSeed) =>
+  keySeparator === undefined ? guessImportFormat(file.name) : 'text'
 
 /** Passes on each record of a file, and returns the import's warnings. Throws FailureError. */
 export async function readSeedFile(
@@ -143,6 +144,7 @@ async function openSeedFile(seed: FileSeed, encoder: SeedEncoder | undefined): P
     keepPartition: false,
     keepTimestamp: false,
     encode: encoder !== undefined,
+    isSeed: true,
   }
   const detected = await openRecordFile({ ...request, reading: emptyParseOptions })
   const known = findFields(detected.names)
@@ -150,14 +152,20 @@ async function openSeedFile(seed: FileSeed, encoder: SeedEncoder | undefined): P
   const isTimeSeries = detected.names.length === 2 && typeof known?.fields.timestamp === 'string'
   const hasOwnFields = known !== undefined && known.fields.key === null && (known.unknown.length > 0 || isTimeSeries)
   const hasKeyField = keyField !== undefined && detected.names.includes(keyField)
-  if (detected.reading.fields?.value !== 'whole' && !hasOwnFields && !hasKeyField) return detected
+  const isWholeRow = detected.reading.fields?.value === 'whole' || hasOwnFields || hasKeyField
+  // A column such as `size` is data too, unless a schema or `keyField` applies to the value's column.
+  const mayHaveOwnColumns = format === 'csv' && known?.fields.key === null && encoder === undefined && keyField === undefined
+  const hasOwnColumns = mayHaveOwnColumns && listUnusedColumns(detected.names).some(name => name !== 'topic')
+  if (!isWholeRow && !hasOwnColumns) return detected
   const key = keyField === undefined && !hasOwnFields ? (detected.reading.fields?.key ?? null) : null
   const fields = { key, value: 'whole', headers: null, partition: null, timestamp: null } as const
   const findTypes = async () => encoder && readSchemaTypes(toValueLayout(encoder.schema))
   const file = await openRecordFile({ ...request, reading: { ...emptyParseOptions, fields } }, findTypes)
   if (format !== 'csv') return file
   // A table learns the types of its columns by being read.
-  await validateRecords(file)
+  const { problem } = await validateRecords(file)
+  // The value's column can still be seeded, with a warning about the others.
+  if (problem !== null && !isWholeRow) return detected
   if (encoder !== undefined) file.enforceSchemaTypes?.()
   return file
 }

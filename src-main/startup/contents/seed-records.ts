@@ -80,9 +80,9 @@ class TopicCollector {
     try {
       if (seed.kind === 'generate') this.#addGenerated(seed)
       else if (seed.kind === 'file') {
-        const { readSeedFile } = await import('./seed-file.ts')
+        const { chooseFormat, readSeedFile } = await import('./seed-file.ts')
         const locate = (line: number) => prefixOrigin(seed.origin, `${seed.file.name}: line ${line}`)
-        const source = { locate, partition: null, hasPlaceholders: false }
+        const source = { locate, partition: null, hasPlaceholders: false, isTable: chooseFormat(seed) === 'csv' }
         const notes = await readSeedFile(seed, this.#encoders, (record, texts, line) =>
           this.#push(source, hashSource(topic, texts), () => record, line),
         )

@@ -17,6 +17,7 @@ export interface SeedSource {
   readonly partition: number | null
   /** Whether the bytes may depend on when and where they are seeded. */
   readonly hasPlaceholders: boolean
+  readonly isTable?: boolean
   readonly fixedParts?: SeedRecord['fixedParts']
 }
 

@@ -33,7 +33,7 @@ export function createExportLines(request: AnyExportRequest): ExportLines {
       header: `${byteOrderMark}${listColumnTitles(columns).map(csvCell).join(',')}\n`,
       readsInPlace: true,
       createWriter({ decoding }) {
-        const cells = createViewCells(columns, decoding, timeZone)
+        const cells = createViewCells(columns, decoding, timeZone, { withOffset: true })
         return (out, partition, record) => writeCsvRow(out, cells.whole(partition, record))
       },
     }

@@ -24,13 +24,18 @@ export interface ViewCells {
   whole(partition: number, record: LogRecord): Cell[]
 }
 
-/** Throws BAD_INPUT for a column that names no field. */
-export function createViewCells(columns: ViewColumns, decoding: Decoding, timeZone: string): ViewCells {
+/** Throws BAD_INPUT for a column that names no field. `withOffset` adds the offset from UTC to the times of `whole`. */
+export function createViewCells(
+  columns: ViewColumns,
+  decoding: Decoding,
+  timeZone: string,
+  { withOffset = false } = {},
+): ViewCells {
   const { resolvedColumns, fieldPaths } = resolveColumns(columns)
   // Rows are to include the fields that the columns name, and the details of the record's batch, such as its producer id.
   const rowExtras = rowColumns({ fields: fieldPaths, batchFacts: true }, decoding)
   const shownPartsDecoding = limitToShownParts(decoding, columns)
-  const readWhole = createWholeCells(columns, decoding, timeZone)
+  const readWhole = createWholeCells(columns, decoding, createRecordTimeFormat(timeZone, { withOffset }))
   const preview: ViewCells['preview'] = (partition, record) => {
     const row = recordRow(partition, record, shownPartsDecoding, rowExtras)
     return resolvedColumns.map(({ cell }) => cell(row, timeZone))
@@ -47,16 +52,17 @@ export const listColumnTitles = (columns: ViewColumns): string[] => resolveColum
 export const withTopicColumn = (columns: ViewColumns): ViewColumns =>
   columns.includes(topicFieldName) ? columns : [topicFieldName, ...columns]
 
+type TimeFormat = (timestampMs: number) => string
 type CellReader = (partition: number, record: LogRecord) => Cell
 
 /** Builds no row, and reads all fields in one pass over the record's bytes. */
-function createWholeCells(columns: ViewColumns, decoding: Decoding, timeZone: string): ViewCells['whole'] {
+function createWholeCells(columns: ViewColumns, decoding: Decoding, formatTime: TimeFormat): ViewCells['whole'] {
   const paths: string[] = []
   // A number is the index of a field in `paths`.
   const readers = columns
     .flatMap(column => findColumnSource(column) ?? [])
     .map((source): CellReader | number => {
-      if ('builtIn' in source) return createBuiltInReader(source.builtIn, decoding, timeZone)
+      if ('builtIn' in source) return createBuiltInReader(source.builtIn, decoding, formatTime)
       if (!source.path.startsWith('header:')) return paths.push(source.path) - 1
       const name = source.path.slice('header:'.length)
       return (_, record) => readWholePart('header', record.headers.find(it => it.name === name)?.value ?? null, record, decoding)
@@ -68,7 +74,7 @@ function createWholeCells(columns: ViewColumns, decoding: Decoding, timeZone: st
   }
 }
 
-function createBuiltInReader(name: BuiltInColumnName, decoding: Decoding, timeZone: string): CellReader {
+function createBuiltInReader(name: BuiltInColumnName, decoding: Decoding, formatTime: TimeFormat): CellReader {
   switch (name) {
     case 'partition':
       return partition => partition
@@ -76,10 +82,8 @@ function createBuiltInReader(name: BuiltInColumnName, decoding: Decoding, timeZo
       return (_, record) => record.offset
     case 'size':
       return (_, record) => sizeOf(record)
-    case 'timestamp': {
-      const formatTime = createRecordTimeFormat(timeZone)
+    case 'timestamp':
       return (_, record) => formatTime(record.timestampMs)
-    }
     case 'key': {
       const readKey = createWholeKeyReader(decoding)
       return (_, record) => readKey(record)

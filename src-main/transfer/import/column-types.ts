@@ -10,8 +10,8 @@ import { formatQuotedList } from '../../shared/text/lists.ts'
 import { LineBuffer } from '../export/line-buffer.ts'
 import { utf8 } from '../imported-record.ts'
 import { readCellText } from './csv-cells.ts'
+import { GuessedKind, impliesDecimalPoint, type LocatedText, type TypeConflict } from './guessed-kind.ts'
 import type { ImportCaveats } from './record-file.ts'
-import { isRoundedNumber } from './spreadsheet-damage.ts'
 
 interface ColumnTypesOptions {
   readonly names: readonly string[]
@@ -74,12 +74,14 @@ export class ColumnTypes {
     return column.convert(text === cell.text ? cell : { text, quoted: cell.quoted }, line)
   }
 
-  /** Throws BAD_INPUT if a cell would turn the numbers or booleans of a guessed column into strings. Call it after the last row. */
+  /** Throws BAD_INPUT if a cell would put text among a column's or the topic's numbers or booleans. Call it after the last row. */
   rejectMixedColumns(): void {
+    if (this.#options.mixedAsText) return
+    // A schema rejects such a cell itself.
+    if (this.#options.target?.source === 'records') for (const column of this.#columns) column.rejectMisfit()
     const [first, ...others] = this.#listMixedColumns().filter(it => !it.isMostlyText)
-    if (first === undefined || this.#options.mixedAsText) return
+    if (first === undefined) return
     const { name, odd, literal, quotable, isAmbiguous } = first
-    const fix = isAmbiguous ? `The number is ambiguous. ${ambiguityAdvice}` : 'Correct or empty the cell'
     const markAsText =
       quotable === undefined
         ? 'give the topic a schema that says so'
@@ -91,7 +93,7 @@ export class ColumnTypes {
       code: 'BAD_INPUT',
       reason: 'MIXED_COLUMN',
       message: `line ${odd.line}: ${quoteCell(odd.text)} would turn the column “${name}” into text, although line ${literal.line} has ${literal.text}`,
-      hint: `${fix}. If the column is text, ${markAsText}.${alsoMixed}`,
+      hint: `${suggestFix(isAmbiguous)}. If the column is text, ${markAsText}.${alsoMixed}`,
     })
   }
 
@@ -133,11 +135,6 @@ function writeString(out: LineBuffer, text: string): void {
   out.byte(quote)
 }
 
-interface LocatedText {
-  readonly line: number
-  readonly text: string
-}
-
 /** Spells out characters that cannot be seen, such as a zero-width space. */
 function quoteCell(text: string): string {
   const spellOut = (character: string) => `<U+${character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')}>`
@@ -154,6 +151,8 @@ const kindLabels: Readonly<Record<AcceptedKind, string>> = {
 type DecimalMark = '.' | ','
 
 const ambiguityAdvice = 'Remove the thousands separator, or add a fourth decimal place'
+const suggestFix = (isAmbiguous: boolean): string =>
+  isAmbiguous ? `The number is ambiguous. ${ambiguityAdvice}` : 'Correct or empty the cell'
 
 class Column {
   isStrict = false
@@ -163,7 +162,7 @@ class Column {
   readonly index: number
   readonly field: AcceptedJson | undefined
   readonly isUntyped: boolean
-  readonly guess = new GuessedKind()
+  readonly guess: GuessedKind
   readonly #options: ColumnTypesOptions
   /** The marks that cells such as `1.5` have proved. */
   readonly #decimalMarks = new Set<DecimalMark>()
@@ -176,6 +175,7 @@ class Column {
     this.index = index
     this.field = options.target?.find(name)
     this.isUntyped = this.field === undefined || this.field.kinds.length === 0
+    this.guess = new GuessedKind(options.separator)
     this.#options = options
   }
 
@@ -190,8 +190,7 @@ class Column {
     if (kinds?.length === 1) return cell
     const kind = this.guess.observe(trimmed, line, quoted && trimmed.includes(this.#options.separator) ? undefined : quoted)
     const isAccepted = kind !== 'string' && (kinds === undefined || kinds.includes(kind))
-    if (!isAccepted) return cell
-    return /[,A-Z]/.test(trimmed) ? trimmed.toLowerCase().replaceAll(thousandsSeparators, '').replace(',', '.') : trimmed
+    return isAccepted ? this.guess.toJson(trimmed) : cell
   }
 
   #convertBlank(cell: CsvCell): Converted {
@@ -207,14 +206,28 @@ class Column {
     return isText ? cell : field?.empty
   }
 
+  rejectMisfit(): void {
+    const odd = this.#firstMisfit ?? this.#findUnresolvedCell()
+    if (odd === undefined) return
+    throw new FailureError({
+      code: 'BAD_INPUT',
+      reason: 'MIXED_COLUMN',
+      message: `line ${odd.line}: ${quoteCell(odd.text)} would be text in the column “${this.name}”, where the topic has ${this.#describeKinds()}`,
+      hint: `${suggestFix(odd !== this.#firstMisfit)}.`,
+    })
+  }
+
+  #findUnresolvedCell(): LocatedText | undefined {
+    return this.isStrict || this.#decimalMarks.size === 1 ? undefined : this.#firstAmbiguous
+  }
+
   findWarning(): string | undefined {
     const locate = ({ line, text }: LocatedText) => `Line ${line} has ${quoteCell(text)} in the column “${this.name}”`
     const misfit = this.#firstMisfit
     if (misfit !== undefined) {
       return `${locate(misfit)}, where the topic has ${this.#describeKinds()}. It is read as a string.`
     }
-    const isResolved = this.isStrict || this.#decimalMarks.size === 1
-    const ambiguous = this.isUntyped ? this.guess.findAmbiguousCell() : isResolved ? undefined : this.#firstAmbiguous
+    const ambiguous = this.isUntyped ? this.guess.findAmbiguousCell() : this.#findUnresolvedCell()
     if (ambiguous === undefined) return undefined
     return `${locate(ambiguous)}, which is ambiguous and is read as a string. ${ambiguityAdvice}.`
   }
@@ -250,8 +263,7 @@ class Column {
   #parseAmbiguous(text: string, line: number): string | undefined {
     const [mark, otherMark] = this.#decimalMarks
     if (mark !== undefined && otherMark === undefined) return parseNumber(text, mark)
-    // Spreadsheets that write decimal commas don't separate cells with commas.
-    if (mark === undefined && this.#options.separator === ',' && text.includes('.')) return parseNumber(text, '.')
+    if (mark === undefined && impliesDecimalPoint(this.#options.separator, text)) return parseNumber(text, '.')
     if (this.isStrict) throw badInput(`“${text}” in the column “${this.name}” is ambiguous. ${ambiguityAdvice}`)
     this.#firstAmbiguous ??= { line, text }
     return undefined
@@ -270,94 +282,4 @@ function parseNumber(text: string, mark: DecimalMark): string | undefined {
   if (whole === '' && fraction === undefined) return undefined
   const digits = whole.replaceAll(/^0+|\D/g, '') || '0'
   return `${sign === '-' ? '-' : ''}${digits}${fraction === undefined ? '' : `.${fraction}`}${exponent}`
-}
-
-const booleanPattern = /^(?:true|false)$/i
-/** An exponent needs its sign, because `12e45` may be a hash. Thousands separators are only unambiguous before a fraction. */
-const guessPatterns = [
-  /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]\d\d)?$|^-?[1-9]\d{0,2}(?:,\d{3})+\.\d+$/i,
-  /^-?(?:0|[1-9]\d*)(?:,\d+)?(?:e[+-]\d\d)?$|^-?[1-9]\d{0,2}(?:\.\d{3})+,\d+$/i,
-  booleanPattern,
-]
-const thousandsSeparators = /[.,](?=.*[.,])/g
-const literalStart = /^[-\dtf]/i
-const ambiguousFractionPattern = /^-?[1-9]\d{0,2}[.,]\d{3}$/
-
-interface TypeConflict {
-  /** The first cell that keeps the column from having the type of `literal`. */
-  readonly odd: LocatedText
-  readonly literal: LocatedText
-  /** A literal that needs no quotation marks, so that they can mark it as text. */
-  readonly quotable: LocatedText | undefined
-  readonly isAmbiguous: boolean
-  /** Whether the literals are the odd cells, like the title 1984 among those of other books. */
-  readonly isMostlyText: boolean
-}
-
-/** A column has numbers or booleans (*literals*) only if all of its cells do, so that it never mixes types. */
-class GuessedKind {
-  /** Whether a literal has quotation marks that it does not need. */
-  hasQuotedLiteral = false
-  #fittingPatterns = guessPatterns
-  #hasClearFraction = false
-  /** A code such as 01067 shows that the integers in its column are codes too. */
-  #hasCode = false
-  #firstLiteral: LocatedText | undefined
-  #firstQuotable: LocatedText | undefined
-  #firstAmbiguous: LocatedText | undefined
-  #firstMisfit: LocatedText | undefined
-  #literalCount = 0
-  /** Counts cells with letters. A repetition does not count, because `NULL` or `n/a` may fill most of a column of numbers. */
-  #wordCount = 0
-  #lastWord = ''
-  #observedLine = 0
-
-  /** Returns the kind of all cells so far. `quoted` is undefined for a cell that must be quoted anyway. */
-  observe(text: string, line: number, quoted: boolean | undefined): AcceptedKind {
-    if (line > this.#observedLine) this.#learn({ line, text }, quoted)
-    if (this.#firstMisfit !== undefined || this.findAmbiguousCell() !== undefined) return 'string'
-    return this.#fittingPatterns.includes(booleanPattern) ? 'boolean' : 'number'
-  }
-
-  /** Returns a cell such as `1.234`, if nothing else keeps the column from having numbers. */
-  findAmbiguousCell(): LocatedText | undefined {
-    return this.#firstMisfit === undefined && !this.#hasClearFraction ? this.#firstAmbiguous : undefined
-  }
-
-  findConflict(): TypeConflict | undefined {
-    const odd = this.#firstMisfit ?? this.findAmbiguousCell()
-    const literal = this.#firstLiteral ?? (this.#firstMisfit && this.#firstAmbiguous)
-    if (odd === undefined || literal === undefined || (this.#hasCode && !this.#hasClearFraction)) return undefined
-    return {
-      odd,
-      literal,
-      quotable: this.#firstQuotable,
-      isAmbiguous: odd !== this.#firstMisfit,
-      isMostlyText: this.#wordCount > this.#literalCount,
-    }
-  }
-
-  #learn(cell: LocatedText, quoted: boolean | undefined): void {
-    const { text } = cell
-    this.#observedLine = cell.line
-    const mayBeLiteral = literalStart.test(text) && !isRoundedNumber(text)
-    const fitting = mayBeLiteral ? this.#fittingPatterns.filter(it => it.test(text)) : []
-    if (fitting.length > 0) this.#fittingPatterns = fitting
-    else this.#firstMisfit ??= cell
-    this.#hasCode ||= /^0\d+$/.test(text)
-    if (fitting.length === 0) {
-      if (text === this.#lastWord || !/\p{L}/u.test(text)) return
-      this.#lastWord = text
-      this.#wordCount += 1
-      return
-    }
-    this.#literalCount += 1
-    if (ambiguousFractionPattern.test(text)) this.#firstAmbiguous ??= cell
-    else {
-      this.#firstLiteral ??= cell
-      this.#hasClearFraction ||= /[.,]/.test(text)
-    }
-    if (quoted !== undefined) this.#firstQuotable ??= cell
-    this.hasQuotedLiteral ||= quoted === true
-  }
 }

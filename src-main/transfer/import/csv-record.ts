@@ -12,7 +12,7 @@ import { exactExportHint, restoreRecord } from './decoded-export.ts'
 import { fitCellsToColumns } from './fit-cells.ts'
 import { isMillisecondsName, type ImportedFields } from './known-fields.ts'
 import type { ReadOptions } from './record-file.ts'
-import { isRoundedNumber, rejectRoundedKey, rejectTruncatedCell } from './spreadsheet-damage.ts'
+import { isRoundedKey, isRoundedNumber, rejectRoundedKey, rejectTruncatedCell } from './spreadsheet-damage.ts'
 
 export interface CsvTable {
   readonly layout: TableLayout
@@ -27,6 +27,7 @@ export interface CsvTable {
   /** The types of the columns, used when the whole row is the value. */
   readonly types: ColumnTypes
   readonly traces: SpreadsheetTraces
+  readonly isSeed: boolean
 }
 
 export type RowConverter = (row: CsvRow, source: string) => ImportedRecord
@@ -61,7 +62,10 @@ export function createRowConverter(table: CsvTable, { skipsValues = false }: Rea
   return (row, source) => {
     const cells = fitCellsToColumns(row, source, expectedCells)
     table.traces.observe(row)
-    rejectRoundedKey(readText(cells, columns.key))
+    const keyText = readText(cells, columns.key)
+    // Projects have been seeded with keys such as 1.2e+18, and must still start.
+    if (!table.isSeed || isRoundedNumber(keyText)) rejectRoundedKey(keyText)
+    else if (isRoundedKey(keyText)) table.traces.roundedNumberLine ??= row.number
     for (const column of importedColumns) rejectTruncatedCell(readText(cells, column))
     const record = {
       partition: partitionNumber(readText(cells, columns.partition)),
@@ -106,7 +110,7 @@ export class SpreadsheetTraces {
   guardedLine: number | undefined
   /** The first line with an unescaped formula. In a file that has such a line, the apostrophes may not be escapes after all. */
   formulaLine: number | undefined
-  #roundedNumberLine: number | undefined
+  roundedNumberLine: number | undefined
   #observedLine = 0
 
   observe({ cells, number: line }: CsvRow): void {
@@ -118,13 +122,13 @@ export class SpreadsheetTraces {
       if (unescapeFormulas(text) !== text) this.guardedLine ??= line
       // Negative numbers begin like a formula, but never get an apostrophe.
       else if (startsWithFormula(text) && Number.isNaN(Number(text))) this.formulaLine ??= line
-      if (isRoundedNumber(text)) this.#roundedNumberLine ??= line
+      if (isRoundedNumber(text)) this.roundedNumberLine ??= line
     }
   }
 
   /** Outside the key, such a number may be a measurement. */
   warnings(): string[] {
-    const line = this.#roundedNumberLine
+    const line = this.roundedNumberLine
     return line === undefined
       ? []
       : [`Line ${line} has a number such as 1.23457E+18: a spreadsheet may have dropped its last digits.`]

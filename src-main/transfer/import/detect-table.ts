@@ -1,10 +1,11 @@
 // Guesses how to read a CSV file from its first chunk: whether it has a header, which column holds the key, the value and so on, and
 // whether its dates begin with the day or the month.
+import { isCommonName } from '../../masking/survey/names/name-forms.ts'
 import { CsvParser, type CsvRow } from '../../shared/csv/csv-parser.ts'
 import { headerNames, type TableLayout } from '../../shared/csv/table.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
 import type { DateOrder } from '../../shared/time/parse-date.ts'
-import { findFields, type ImportedFields } from './known-fields.ts'
+import { countKnownNames, findFields, type ImportedFields, listUnusedColumns } from './known-fields.ts'
 
 interface DetectedFields {
   readonly fields: ImportedFields
@@ -30,7 +31,8 @@ export function detectFields(names: readonly string[], { head: firstRow }: Table
     const keyColumn = names.find(it => it.toLowerCase() === 'key') ?? null
     return useWholeRow(`there is no column “value” (line ${firstRow.number} has ${formatQuotedList(names)})`, keyColumn)
   }
-  const { fields, unknown: unused } = matched
+  const { fields } = matched
+  const unused = listUnusedColumns(names)
   // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
   const isRedpandaExport = names.includes('partitionID') && names.includes('valueSize')
   if (isRedpandaExport) {
@@ -38,7 +40,7 @@ export function detectFields(names: readonly string[], { head: firstRow }: Table
     return { fields, ambiguity, unused }
   }
   // A column with a name such as "message" may be the value, or just one field of it.
-  if (matched.isAmbiguous && unused.length > 0) {
+  if (matched.isAmbiguous && matched.unknown.length > 0) {
     const valueColumn = (fields.value as { field: string }).field
     const ambiguity = `the value could be ${formatQuotedList([valueColumn])}, or the whole row with ${formatQuotedList(unused)}`
     return { fields, ambiguity, unused }
@@ -54,10 +56,29 @@ const isYear = (text: string): boolean => /^(?:19|20)\d\d$/.test(text)
  */
 export function mayBeHeader(row: CsvRow): boolean {
   const texts = headerNames(row)
-  if (texts.every(isYear)) return true
+  // pandas numbers the columns that have no names.
+  if (texts.every(isYear) || texts.every((text, index) => text === String(index))) return true
   if (/^\d/.test(texts[0] ?? '') || texts.some(text => /[{}]|\d:\d\d/.test(text))) return false
   const numbers = texts.filter(text => /^[-+]?\d+(?:[.,]\d+)?$/.test(text))
   return numbers.every(isYear) || isSeries(numbers.map(text => Number(text.replace(',', '.'))))
+}
+
+const shapeTraits = [/^\p{Lu}/u, /^\p{L}/u, /\p{Ll}/u, /\d/, /[@_]/, /^(?:true|false)$/i]
+const describeShape = (text: string): string => shapeTraits.map(trait => Number(trait.test(text))).join('')
+
+/**
+ * Whether a first row that looks like a header may still be a record, such as `Ada,Lyon` above `Bob,Paris`. A header gives itself away
+ * by a common field name, or by a name that is unlike every cell below it, such as `city` above `Paris`, or `Total` above `5`.
+ */
+export function mayBeRecord(row: CsvRow, { separator }: TableLayout, firstChunk: string): boolean {
+  const rowsBelow = [...new CsvParser(separator).take(`${firstChunk}\n`)].filter(it => it.number > row.number).map(headerNames)
+  return headerNames(row).every((text, column) => {
+    const cells = rowsBelow.map(it => it[column] ?? '').filter(cell => cell !== '')
+    if (text === '' || cells.includes(text)) return true
+    if (isCommonName(text) || countKnownNames([text]) > 0) return false
+    const shape = describeShape(text)
+    return cells.length === 0 || cells.some(cell => describeShape(cell) === shape)
+  })
 }
 
 /** A quantity followed by a price is not a series, so whole numbers and fractions don't mix. */

@@ -47,6 +47,7 @@ export class ImportPlan {
   readonly #signal: AbortSignal
   readonly #notation: InputNotation
   readonly #skippedByReason = new Map<string, number>()
+  #hasRecords = false
   #hasKeys = false
   #firstTombstoneLine: number | undefined
   #timeWarning: string | undefined
@@ -114,6 +115,7 @@ export class ImportPlan {
       return { record: verdict, line, bytes }
     }
     return collectBatches(source, read => {
+      this.#hasRecords = true
       const converted = this.#notation.convert(read.record, read.line)
       if (converted instanceof Rejection) return accept(read, converted)
       const { key, value, headers, timestampMs, partition: sourcePartition } = converted
@@ -180,6 +182,11 @@ export class ImportPlan {
       ...(this.encodedAs === undefined ? [] : [`The records are encoded as ${this.encodedAs}.`]),
       ...file.caveats().notes,
     ]
+  }
+
+  /** A failed export leaves an empty file, whose import must not succeed. Call it after the records have been read once. */
+  findMissingRecords(): FailureError | null {
+    return this.#hasRecords ? null : new FailureError({ code: 'BAD_INPUT', message: 'the input has no records' })
   }
 
   /** Returns why a request with `requiresFormat` is rejected, or null. Call it after the records have been read once. */

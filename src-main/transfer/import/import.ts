@@ -139,7 +139,7 @@ async function checkRecords(job: ImportJob, plan: ImportPlan, onProgress: (bytes
       onRecord: ({ record }) => earlierRecords?.observe(choosePartition(record), record),
     },
   )
-  const recordProblem = problem ?? plan.findMissingFormat()
+  const recordProblem = problem ?? plan.findMissingRecords() ?? plan.findMissingFormat()
   if (recordProblem !== null) throw recordProblem
   return { plan, rules, earlier: earlierRecords?.finish() ?? [], total: counts.records }
 }

@@ -104,6 +104,15 @@ export function findFields(fieldNames: readonly string[]): FoundFields | undefin
   }
 }
 
+/** Returns the columns that hold no part of a record. Only in an export, which has positions, does a name such as `size` mean metadata. */
+export function listUnusedColumns(names: readonly string[]): string[] {
+  const found = findFields(names)
+  if (found === undefined) return []
+  const isExport = found.fields.partition !== null && findKnownName(names, ['offset']) !== undefined
+  const isOwnColumn = (name: string) => !isExport && name !== 'decodedAs' && ignoredNames.has(normalizeName(name))
+  return names.filter(name => found.unknown.includes(name) || isOwnColumn(name))
+}
+
 /** Finds the field that names a record's topic. In a file of bare values, or as a part of the record, such a field is just data. */
 export function findTopicField(fieldNames: readonly string[], { value, ...otherParts }: ImportedFields): string | undefined {
   if (value === 'whole') return undefined

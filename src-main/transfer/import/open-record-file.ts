@@ -18,6 +18,7 @@ export interface RecordFileRequest extends ImportRequest, SourceTopicOptions {
   readonly timeZone: string
   /** Only this many bytes are read to check the encoding and detect the types of columns. Default: the whole file. */
   readonly detectBytesMax?: number
+  readonly isSeed?: boolean
 }
 
 export const emptyParseOptions: ImportParseOptions = {

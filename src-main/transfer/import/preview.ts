@@ -39,7 +39,9 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   // The dialog lets the user select a topic instead.
   const unselected = request.isInteractive === true ? null : plan.findSelectionProblem()
   const selectionProblem = unselected !== null && (await survey.findProblem()) === null ? unselected : null
-  const problem = selectionProblem ?? recordProblem ?? plan.findMissingFormat()
+  // The dialog has its own text for a file without records.
+  const missingRecords = request.isInteractive === true ? null : plan.findMissingRecords()
+  const problem = selectionProblem ?? recordProblem ?? missingRecords ?? plan.findMissingFormat()
   // Fetches the schemas that are needed to show these records.
   await decoding.prepare(shownRecords.map(it => toWrittenBytes(it.record)))
   const { totalRowLine, apostropheLine } = file.findings()

@@ -4,13 +4,14 @@
 // `Total,1500` may be a sum rather than a record, and the apostrophe in `'=1+1` may only be there to disable a formula.
 import { flattenBatches } from '../../base/batches.ts'
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
+import type { CsvRow } from '../../shared/csv/csv-parser.ts'
 import { findLayout, looksLikeHeader, type TableLayout } from '../../shared/csv/table.ts'
 import { badInput } from '../../base/failures.ts'
 import type { TextFile } from '../../base/files/text-file.ts'
 import type { TopLevelTypes } from '../../formats/fields/field-types.ts'
 import { ColumnTypes } from './column-types.ts'
 import { columnNames, type CsvTable, SpreadsheetTraces } from './csv-record.ts'
-import { detectDateOrder, detectFields, mayBeHeader } from './detect-table.ts'
+import { detectDateOrder, detectFields, mayBeHeader, mayBeRecord } from './detect-table.ts'
 import { countKnownNames, dropUnusedFields, findTopicField, type KeepOptions } from './known-fields.ts'
 import type { RecordFile } from './record-file.ts'
 import { readRows, RowReader } from './row-reader.ts'
@@ -23,7 +24,7 @@ export type FindTargetTypes = (names: readonly string[]) => Promise<TopLevelType
 export async function openTableRecords(
   file: TextFile,
   options: ImportParseOptions,
-  keep: KeepOptions & SourceTopicOptions,
+  keep: KeepOptions & SourceTopicOptions & { readonly isSeed?: boolean },
   findTargetTypes?: FindTargetTypes,
 ): Promise<RecordFile> {
   const firstChunk = await readFirstChunk(file)
@@ -58,6 +59,7 @@ export async function openTableRecords(
       target,
     }),
     traces: new SpreadsheetTraces(),
+    isSeed: keep.isSeed === true,
   }
   const topicField = findTopicField(names, detected.fields)
   const sourceTopics = topicField === undefined ? undefined : new SourceTopics(keep)
@@ -70,6 +72,9 @@ export async function openTableRecords(
     sourceTopics,
   })
   const isViewExport = isMessagesTable(names, firstChunk)
+  // Any other way to read a table finds its columns by their names, which confirms the header.
+  const isAmbiguousRow = (row: CsvRow) =>
+    hasNames ? options.fields?.value === 'whole' && mayBeRecord(row, layout, firstChunk) : mayBeHeader(row)
   const needsValueChoice = isViewExport && options.fields === null
   return {
     file,
@@ -86,7 +91,7 @@ export async function openTableRecords(
     },
     names,
     firstRowLine: layout.head?.number,
-    isFirstRowAmbiguous: options.hasNames === null && !hasNames && layout.head !== null && mayBeHeader(layout.head),
+    isFirstRowAmbiguous: options.hasNames === null && layout.head !== null && isAmbiguousRow(layout.head),
     ...(sourceTopics && { sourceTopics }),
     needsSurvey: true,
     batches: readOptions => rows.readRecords(readOptions),

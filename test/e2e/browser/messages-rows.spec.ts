@@ -364,7 +364,7 @@ test('highlights a match in its row, in the histogram and in the inspector', asy
       .trim()
       .split('\n')
     expect(lines[1]).toContain('hit-78')
-    expect(lines).toEqual(table.split(/\r?\n/))
+    expect(lines.map(line => line.replace(/(?<=:\d\d\.\d{3})[+-]\d\d:\d\d/, ''))).toEqual(table.split(/\r?\n/))
     await page.getByRole('button', { name: 'Done' }).click()
   })
 })

@@ -25,11 +25,21 @@ it.each([
   [null, ['1', '2'], ['1', '2'], undefined],
 ])('if the topic has %j, reads the cells %j as %j', async (x, cells, expected, warning) => {
   const text = ['id;x', ...cells.map(cell => `a;${cell}`)].join('\n')
-  const file = await readText(text, 'csv', {}, undefined, () => Promise.resolve(inferTopLevelTypes([{ x }])))
+  const file = await readText(text, 'csv', { mixedAsText: warning !== undefined }, undefined, () =>
+    Promise.resolve(inferTopLevelTypes([{ x }])),
+  )
   const values: string[] = []
   for await (const { record } of flattenBatches(file.batches())) values.push(Buffer.from(record.value ?? []).toString())
   expect(values).toEqual(expected.map(json => `{"id":"a","x":${json}}`))
   expect(file.caveats().warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)])
+})
+
+it.each([
+  ['#DIV/0!', 'line 3: “#DIV/0!” would be text in the column “x”, where the topic has a number'],
+  ['1.234', 'line 3: “1.234” would be text'],
+])('rejects %s where the topic has numbers', async (cell, message) => {
+  const findTypes = () => Promise.resolve(inferTopLevelTypes([{ x: 5 }]))
+  expect((await readText(`id;x\na;7\nb;${cell}`, 'csv', {}, undefined, findTypes)).refusal).toContain(message)
 })
 
 const wholeRows = { fields: { key: null, value: 'whole', headers: null, partition: null, timestamp: null } } as const
@@ -51,6 +61,8 @@ it.each([
   ['id;x\na;5\nb;6\u200B', 'line 3: “6<U+200B>”', 'Correct or empty the cell'],
   ['id;x\na;NULL\nb;NULL\nc;5', 'line 2: “NULL”', 'Correct or empty the cell'],
   ['id;x\na;5\nb;1.300', 'line 3: “1.300”', 'ambiguous'],
+  ['id,x\na,1.125\nb,"1,234"', 'line 3: “1,234”', 'ambiguous'],
+  ['id,x\na,"2,5"\nb,1.125', 'line 3: “1.125”', 'Correct or empty the cell'],
   ['x;y\ntrue;1\nmaybe;-', 'line 3: “maybe”', 'Check “y” too'],
   ['id,x\na,"2,5"\nb,-', 'line 3: “-”', 'give the topic a schema'],
   ['"id","x"\n"a","5"\n"b","n/a"', 'line 3: “n/a”', 'remove the quotation marks from one text cell'],
@@ -67,6 +79,12 @@ it.each([
   ['#;x\n1;5\n#;x\n2;7', [5, 7]],
   ['id,x\na,"1,234.50"\nb,99.5\nc,"-1,000,000.25"', [1234.5, 99.5, -1_000_000.25]],
   ['id;x\na;2,5\nb;1.300,25\nc;1,125', [2.5, 1300.25, 1.125]],
+  ['id,x\na,1.125\nb,2.375\nc,5', [1.125, 2.375, 5]],
+  ['id;x\na;1.125\nb;2.375', ['1.125', '2.375']],
+  ['id,x\na,"1,234"\nb,"1,234,567"\nc,"1,234.50"', [1234, 1_234_567, 1234.5]],
+  ['id;x\na;1.234\nb;1.234,50', [1234, 1234.5]],
+  ['id,x\na,192.168.100.200\nb,10.0.0.1', ['192.168.100.200', '10.0.0.1']],
+  ['id,x\na,"100,200,300"', ['100,200,300']],
   ['id;x\na;0.125\nb;', [0.125, null]],
   ['id;x\na;1,2995E+03\nb;1e-05', [1299.5, 0.00001]],
   ['id;x\na;12e45\nb;4.00638E+12', ['12e45', '4.00638E+12']],

@@ -157,6 +157,8 @@ describe('tables that are rejected', () => {
   it.each([
     ['1.23457E+18,v', 'line 2: a spreadsheet has rounded the key to 1.23457E+18'],
     ['"1,2E+11",v', 'rounded the key'],
+    ['1.2e+18,v', 'rounded the key'],
+    ['1.23457e18,v', 'rounded the key'],
     ['1E+18,v', 'rounded the key'],
     ['1.23456789012346E+018,v', 'rounded the key'],
     [`k,${'x'.repeat(32_767)}`, 'line 2: a cell has exactly 32,767 characters'],

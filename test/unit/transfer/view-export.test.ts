@@ -74,10 +74,10 @@ it('writes the columns of a view in its order, in full and without formulas', as
   const view = { order: { by: 'total' }, columns: ['timestamp', 'key', 'total', 'note'], timeZone: 'Europe/Berlin' }
   expect((await runExport(view, { emit: item => progress.push(item) })).split('\n')).toEqual([
     '\uFEFFTime,Key,total,note',
-    `2026-07-01 14:00:00.001,k1,-2.5,${longNote}`,
-    '2026-07-01 14:00:00.002,k2,9,"a,""b"""',
-    "2026-07-01 14:00:00.000,k0,10,'=1+1",
-    '2026-07-01 14:00:00.003,k3,,null',
+    `2026-07-01 14:00:00.001+02:00,k1,-2.5,${longNote}`,
+    '2026-07-01 14:00:00.002+02:00,k2,9,"a,""b"""',
+    "2026-07-01 14:00:00.000+02:00,k0,10,'=1+1",
+    '2026-07-01 14:00:00.003+02:00,k3,,null',
     '',
   ])
   expect(progress).toContainEqual(expect.objectContaining({ records: 4, sorted: 0, done: false }))
@@ -219,6 +219,14 @@ it.each([
     return check.isOrdered
   }
   expect([imported, await readText(unsorted, kind)].map(isOrdered)).toEqual([false, true])
+})
+
+it.each(['Europe/Berlin', 'America/St_Johns', 'UTC'])('exports times that survive the clock change in %s', async timeZone => {
+  const times = Array.from({ length: 24 }, (_, index) => Date.UTC(2025, 9, 25, 23, 10 * index))
+  times.push(Date.UTC(1999, 0))
+  const rows = times.map(createRecordTimeFormat(timeZone, { withOffset: true })).map(time => `${time},v\n`)
+  const imported = await readText(`Time,Value\n${rows.join('')}`, 'csv', { timeZone: 'Asia/Tokyo' })
+  expect(imported.all.map(it => it.record.timestampMs)).toEqual(times)
 })
 
 it('does not import the columns of a view unasked', async () => {

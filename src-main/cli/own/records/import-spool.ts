@@ -1,13 +1,13 @@
 // An import reads its file several times, and a pipe can be read only once. So the pipe is first saved in a private scratch file.
 import { constants, createReadStream, openSync, statSync } from 'node:fs'
-import { mkdtemp, stat, writeFile } from 'node:fs/promises'
+import { mkdtemp, writeFile } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { cancelled } from '../../../base/failures.ts'
 import { writeFailure } from '../../../base/files/file-errors.ts'
 import { discardPathSync } from '../../../base/files/file-operations.ts'
-import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
+import { UsageFailure } from '../../shell/failure.ts'
 import { untilAborted } from '../../shell/input-lines.ts'
 import type { ImportCommandContext } from './import-options.ts'
 
@@ -24,8 +24,6 @@ export async function spoolIfPiped({ io, rest, onClose }: ImportCommandContext, 
     throw writeFailure(error as Error, `cannot save the input in ${tmpdir()}`)
   }
   if (signal.aborted) throw cancelled(signal)
-  // Otherwise a failure earlier in the pipeline would end with status 0.
-  if ((await stat(copyPath)).size === 0) throw new CommandFailure('Nothing was imported: the input is empty.')
   return copyPath
 }
 

@@ -8,7 +8,7 @@ import type { TransferProgress } from '../../../contract/views/transfer.ts'
 import { formatQuotedList } from '../../../shared/text/lists.ts'
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { findFields } from '../../../transfer/import/known-fields.ts'
+import { findFields, findTopicField, listUnusedColumns } from '../../../transfer/import/known-fields.ts'
 import { openRecordFile } from '../../../transfer/import/open-record-file.ts'
 import { type RecordFile, validateRecords } from '../../../transfer/import/record-file.ts'
 import { isBundle } from '../../../transfer/slices/bundle/is-bundle.ts'
@@ -97,7 +97,7 @@ async function rejectLostData(context: ImportCommandContext, file: RecordFile): 
     throw reject(context, `line ${file.firstRowLine} could be the column names or a record.`, [
       'Add --header-row yes if it has the column names, or --header-row no if it is a record.',
     ])
-  const dropped = given['value-field'] === undefined && file.unclear() === null ? listDroppedFields(file) : []
+  const dropped = given['value-field'] === undefined && file.unclear() === null ? listDroppedFields(context, file) : []
   if (dropped.length > 0) throw reject(context, `${formatQuotedList(dropped)} would be left out.`, [fieldAdvice])
 }
 
@@ -111,11 +111,13 @@ async function skipsLines({ file, firstRowLine }: RecordFile): Promise<boolean> 
   return false
 }
 
-function listDroppedFields({ names, reading: { fields } }: RecordFile): string[] {
+function listDroppedFields({ given }: ImportCommandContext, { names, firstRowLine, reading: { fields } }: RecordFile): string[] {
   if (typeof fields?.value !== 'object') return []
-  const usedNames = new Set([fields.key, fields.headers, fields.partition, fields.timestamp])
+  const topicField = given['source-topic'] === undefined ? undefined : findTopicField(names, fields)
+  const usedNames = new Set([fields.key, fields.headers, fields.partition, fields.timestamp, topicField])
+  const unused = firstRowLine === undefined ? (findFields(names)?.unknown ?? []) : listUnusedColumns(names)
   // A column without a name usually comes from a trailing separator.
-  return findFields(names)?.unknown.filter(name => !usedNames.has(name) && !/^column \d+$/.test(name)) ?? []
+  return unused.filter(name => !usedNames.has(name) && !/^column \d+$/.test(name))
 }
 
 const skipAdvice = 'Add --skip-refused to leave such records out.'

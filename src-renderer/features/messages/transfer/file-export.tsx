@@ -1,5 +1,6 @@
 import { useState, type ReactNode } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import { guessImportFormat } from '../../../../src-main/shared/import-format.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { isDesktop } from '../../../bridge/port.ts'
 import { FailureText } from '../../../widgets/display/states.tsx'
@@ -43,17 +44,25 @@ export interface FileExportProps {
 export function FileExport({ request, source = request, disabledReason, table, onClose, children }: FileExportProps) {
   const zone = useTimeZone()
   const [openedAtText] = useState(() => formatTime(Date.now(), zone))
-  const [purpose, setPurpose] = useState<(typeof purposes)[number]>('reading')
-  const [readingFormat, setReadingFormat] = useState<ReadingFormat>('jsonl')
-  const format: FileFormat = purpose === 'importing' ? 'raw' : readingFormat
+  // Until the user chooses these, the file's extension decides.
+  const [chosenPurpose, setPurpose] = useState<(typeof purposes)[number] | null>(null)
+  const [readingFormat, setReadingFormat] = useState<ReadingFormat | null>(null)
+  const chooseFormat = (name: string): FileFormat => {
+    if (chosenPurpose === 'importing') return 'raw'
+    if (readingFormat !== null) return readingFormat
+    const named = guessImportFormat(name.trim())
+    return named === 'csv' || (named === 'raw' && chosenPurpose === null) ? named : 'jsonl'
+  }
   // Null until the user replaces the suggested file name.
   const [typedPath, setTypedPath] = useState<string | null>(null)
+  const format = chooseFormat(typedPath ?? '')
+  const purpose = format === 'raw' ? 'importing' : 'reading'
   const [runId, setRunId] = useState<string | null>(null)
   const run = useTransferRun(runId)
   const path = typedPath ?? fileName('topics' in request ? 'topics' : request.topic, format, openedAtText)
   const start = (target: { readonly path: string; readonly overwrite: boolean }) => {
-    const file = { format, ...target }
-    const layout = table === undefined ? {} : toLayoutRequest(table, format, zone)
+    const file = { format: chooseFormat(target.path), ...target }
+    const layout = table === undefined ? {} : toLayoutRequest(table, file.format, zone)
     if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }, describeTopics(source)))
   }
   const saveAs = useAction(async () => {
@@ -96,10 +105,10 @@ export function FileExport({ request, source = request, disabledReason, table, o
               </label>
             ))}
           </fieldset>
-          {purpose === 'reading' && (
+          {format !== 'raw' && (
             <div className={styles.field}>
               <span className="muted">{words.format}</span>
-              <Select label={words.format} value={readingFormat} options={readingFormats} onChange={setReadingFormat} />
+              <Select label={words.format} value={format} options={readingFormats} onChange={setReadingFormat} />
             </div>
           )}
           <ExportSummary table={table} format={format} keepsListOrder={request.rows?.keepsOrder === true} />
