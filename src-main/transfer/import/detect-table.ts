@@ -1,6 +1,5 @@
 // Guesses how to read a CSV file from its first chunk: whether it has a header, which column holds the key, the value and so on, and
 // whether its dates begin with the day or the month.
-import { isCommonName } from '../../masking/survey/names/name-forms.ts'
 import { CsvParser, type CsvRow } from '../../shared/csv/csv-parser.ts'
 import { headerNames, type TableLayout } from '../../shared/csv/table.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
@@ -70,7 +69,9 @@ const describeShape = (text: string): string => shapeTraits.map(trait => Number(
  * Whether a first row that looks like a header may still be a record, such as `Ada,Lyon` above `Bob,Paris`. A header gives itself away
  * by a common field name, or by a name that is unlike every cell below it, such as `city` above `Paris`, or `Total` above `5`.
  */
-export function mayBeRecord(row: CsvRow, { separator }: TableLayout, firstChunk: string): boolean {
+export async function mayBeRecord(row: CsvRow, { separator }: TableLayout, firstChunk: string): Promise<boolean> {
+  // Other imports start without the code for masking.
+  const { isCommonName } = await import('../../masking/survey/names/name-forms.ts')
   const rowsBelow = [...new CsvParser(separator).take(`${firstChunk}\n`)].filter(it => it.number > row.number).map(headerNames)
   return headerNames(row).every((text, column) => {
     const cells = rowsBelow.map(it => it[column] ?? '').filter(cell => cell !== '')

@@ -73,8 +73,8 @@ export async function openTableRecords(
   })
   const isViewExport = isMessagesTable(names, firstChunk)
   // Any other way to read a table finds its columns by their names, which confirms the header.
-  const isAmbiguousRow = (row: CsvRow) =>
-    hasNames ? options.fields?.value === 'whole' && mayBeRecord(row, layout, firstChunk) : mayBeHeader(row)
+  const isAmbiguousRow = async (row: CsvRow) =>
+    hasNames ? options.fields?.value === 'whole' && (await mayBeRecord(row, layout, firstChunk)) : mayBeHeader(row)
   const needsValueChoice = isViewExport && options.fields === null
   return {
     file,
@@ -91,7 +91,7 @@ export async function openTableRecords(
     },
     names,
     firstRowLine: layout.head?.number,
-    isFirstRowAmbiguous: options.hasNames === null && layout.head !== null && isAmbiguousRow(layout.head),
+    isFirstRowAmbiguous: options.hasNames === null && layout.head !== null && (await isAmbiguousRow(layout.head)),
     ...(sourceTopics && { sourceTopics }),
     needsSurvey: true,
     batches: readOptions => rows.readRecords(readOptions),
