@@ -157,7 +157,9 @@ describe('a copy', () => {
     expect(await copy('late')).toMatchObject({ records: 0, failure: expect.stringContaining('offset 55000') })
     expect(await contentOf(target, 'late')).toEqual([])
     const { notes } = await copy('late', { to: { connection: other, topic: 'late-new' } })
-    expect([await retentionOf('late-new'), notes]).toEqual(['-1', [expect.stringContaining('retention.ms=-1')]])
+    const retentionMs = Number(await retentionOf('late-new'))
+    expect(retentionMs).toBeGreaterThan(Date.now())
+    expect(notes).toEqual([expect.stringContaining(`retention.ms=${retentionMs}`)])
   })
 
   it('gives a new topic the source’s retention if that keeps the records', async () => {

@@ -113,7 +113,12 @@ const produce = tool({
       const { last, acked } = await produceGenerated(cluster, { ...record, count, generate })
       return { about: { topic, ...last, produced: acked, ...summary }, link: { page } }
     }
-    const { latencyMs: _latencyMs, partitionerNote: _note, ...delivery } = await cluster.call('records.produce', record)
+    const {
+      latencyMs: _latencyMs,
+      partitionerNote: _note,
+      validationNote: _validationNote,
+      ...delivery
+    } = await cluster.call('records.produce', record)
     return {
       about: { ...delivery, produced: 1, ...summary },
       link: { page: [...page, 'record', String(delivery.partition), String(delivery.offset)] },

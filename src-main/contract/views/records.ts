@@ -399,6 +399,8 @@ export interface Produced {
   readonly latencyMs: number
   /** Names the partitioner that was chosen, if the topic's producers use several. */
   readonly partitionerNote?: string
+  /** Says why a record could not be validated against its JSON Schema. */
+  readonly validationNote?: string
 }
 
 /** The acknowledged records of one partition. Other producers may have written between the two offsets. */
@@ -415,6 +417,7 @@ export interface ProduceProgress {
   readonly run: string
   /** As in `Produced`. */
   readonly partitionerNote?: string
+  readonly validationNote?: string
   /**
    * `waiting`: all records are sent, and the open transaction waits for the user's decision. The last item is `done`, or `stopped` if
    * the run was stopped or has failed.

@@ -24,6 +24,8 @@ export interface TransferProgress {
   readonly damaged?: DamageSummary
   /** Sentences for the user: what else may be missing from a finished export and why, or what an import has changed. */
   readonly notes?: readonly string[]
+  /** For a pipe, as in `Produced`. */
+  readonly validationNote?: string
   readonly done: boolean
   /** For an import: nothing is written while the file is checked. */
   readonly phase?: 'checking' | 'writing'

@@ -70,12 +70,14 @@ export async function admitRecords(target: TestTarget, request: Request): Promis
 async function openCheck({ client, exists, partitionCount, registry, schemas }: TestTarget, request: Request) {
   const { topic, records } = request
   const hasSubject = (name: string) => schemas !== undefined && findLatestVersion(schemas, name) !== undefined
+  const isAssociated = (part: Part) =>
+    schemas?.associations().some(it => it.resourceName === topic && it.associationType === part) === true
   // The subject comes before the topic's records, so that the schema does not depend on the poison that a test has produced.
   const chooseSource = (part: Part): SchemaSource => {
     const option = request[`${part}Schema`]
     if (option !== undefined) return option === false ? undefined : 'option'
     if (!records.some(it => it[part] !== null && isText(request, it, part))) return undefined
-    if (hasSubject(`${topic}-${part}`)) return 'subject'
+    if (hasSubject(`${topic}-${part}`) || isAssociated(part)) return 'subject'
     return (schemas?.size.subjects ?? 0) > 0 ? 'records' : undefined
   }
   const sources = { key: chooseSource('key'), value: chooseSource('value') }
@@ -95,7 +97,8 @@ async function openCheck({ client, exists, partitionCount, registry, schemas }: 
     readSample: async () => (withSchemas.length === 0 ? [] : [withSchemas]),
     // Proving a partitioner takes several hashes of each key, and is needless if the default one fits.
     keySample: needsKeys && !sample.every(it => fitsDefault(it, partitionCount)) ? [sample] : [],
-    lacksSubject: name => schemas !== undefined && inAnyContext(schemas, name).every(it => !hasSubject(it)),
+    lacksSubject: name =>
+      schemas !== undefined && !recordParts.some(isAssociated) && inAnyContext(schemas, name).every(it => !hasSubject(it)),
   })
   return { check, sources }
 }

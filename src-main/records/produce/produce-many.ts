@@ -16,6 +16,7 @@ import type { TemplateContext } from './template.ts'
 import type { CheckedProducer } from './write-check/checked-producer.ts'
 import { Rejection } from './write-check/rejection.ts'
 import { openTypedGate, toCandidate } from './write-check/typed-record.ts'
+import type { WriteGate } from './write-check/write-gate.ts'
 import type { WriteCheck } from './write-check/write-check.ts'
 
 const progressEveryMs = 250
@@ -116,6 +117,7 @@ interface ProduceRun {
   readonly producer: CheckedProducer
   readonly counts: RunCounts
   readonly partitionerNote: string | undefined
+  readonly gate: WriteGate
   send(): Promise<void>
   /** Whether the coordinator reports the transaction as aborted. False if it cannot be reached. */
   isAborted(): Promise<boolean>
@@ -164,19 +166,24 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
     producer,
     counts,
     partitionerNote,
+    gate,
     isAborted,
     send: () => sendAll({ ...createJob(), producer, counts }),
   }
 }
 
 function reportProgress(
-  { runId, request, counts, partitionerNote }: ProduceRun,
+  { runId, request, counts, partitionerNote, gate: { validationNote } }: ProduceRun,
   state: ProduceProgress['state'],
   outcome: ProduceProgress['outcome'] = null,
 ): ProduceProgress {
   // With a file, the total is unknown (null), because the file may have fewer lines than requested.
   const total = request.file === null ? (request.count ?? 1) : null
-  return { ...counts.progress({ run: runId, state, total, outcome }), ...(partitionerNote !== undefined && { partitionerNote }) }
+  return {
+    ...counts.progress({ run: runId, state, total, outcome }),
+    ...(partitionerNote !== undefined && { partitionerNote }),
+    ...(validationNote !== undefined && { validationNote }),
+  }
 }
 
 /** Sends the records and ends their transaction, yielding the progress. */

@@ -38,7 +38,11 @@ export async function produceOne(
     'delivery.timeout.ms': timeoutMs,
   }
   const partitionerNote = gate.findPartitionerNote(request)
-  const note = partitionerNote === undefined ? {} : { partitionerNote }
+  const { validationNote } = gate
+  const note = {
+    ...(partitionerNote !== undefined && { partitionerNote }),
+    ...(validationNote !== undefined && { validationNote }),
+  }
   try {
     // By default the producer is idempotent if possible, so that a retry after a lost response does not duplicate the record.
     return { ...(await sendWith(client, properties, record)), ...note }

@@ -3,15 +3,16 @@
 import { assertSameTarget, notFound } from '../../base/failures.ts'
 import { type Coverage, fullCoverage } from '../../contract/coverage.ts'
 import type { CopyPosition, CopyProgress } from '../../contract/views/copy.ts'
+import { unlimitedRetention } from '../../local-cluster/keep-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 import { formatDuration } from '../../shared/text/numbers.ts'
-import { previewKeeping } from '../keep-transferred.ts'
+import { isPersistentLocalCluster, previewKeeping } from '../keep-transferred.ts'
 import type { CopyContext, CopyRanges, CopyRequest, SourceRecord } from './copy-context.ts'
 import { findGapProblem } from './copy-coverage.ts'
 import { type CheckedRecords, type CopiedRecord, CopyGate } from './copy-gate.ts'
 import { sumLeftOut } from './copy-position.ts'
 import { readRounds, resolveCopyRanges } from './copy-source.ts'
-import { codecOf, type CopyTarget, findTarget, hasExpiry, validateNewTarget, withUnlimitedRetention } from './copy-target.ts'
+import { codecOf, type CopyTarget, findTarget, hasExpiry, validateNewTarget, withRetention } from './copy-target.ts'
 import { warnOfOlderMasking } from './masked-copy.ts'
 import { hasCleanupPolicy, readLimit, usesLogAppendTime } from '../../records/produce/write-check/target-limits.ts'
 
@@ -20,6 +21,8 @@ const sampledRecordsMax = 50_000
 const sampleTimeoutMs = 3_000
 /** The preview detects the format from these records. */
 const firstRecordsMax = 1_000
+/** Kafka's default of seven days. */
+const defaultRetentionMs = 604_800_000
 
 export interface CopyCheck {
   /** The offset ranges to copy. */
@@ -67,23 +70,27 @@ export async function checkCopy(context: CopyContext, options: CheckOptions): Pr
   const isKeptLocally = keeping.topics.length > 0
   const gate = await CopyGate.open(context, { target, keepsOldRecords: isKeptLocally || !target.exists })
 
-  const counts = new RecordTally(target.exists || isKeptLocally ? undefined : findExpiryTimeMs(target, request))
-  const pass = { target, gate, counts, problems, addProblem }
+  const expiryTimeMs = target.exists || isKeptLocally ? undefined : findExpiryTimeMs(target, request)
+  const counts = new RecordTally()
+  const pass = { target, gate, counts, problems, addProblem, needsOldest: expiryTimeMs !== undefined }
   const { filterNotes, coverage: readCoverage } = await checkRecords(context, sourceRanges, pass, options)
   // An unread record may have the version that comes between two others.
   if (counts.hasReadAll) await gate.schemas.checkSuccessors().catch(addProblem)
   const gapProblem = findGapProblem(context, coverage.gaps, readCoverage.gaps, counts.leftOut)
   if (gapProblem !== undefined) addProblem(gapProblem)
 
+  const hasExpired = expiryTimeMs !== undefined && counts.oldestTimeMs < expiryTimeMs
+  const retentionMs = hasExpired ? await chooseLongerRetention(context, target, counts) : undefined
   const warnings = [
     ...warnOfOlderMasking(request),
     ...describeSettings(target, request),
-    ...(counts.hasExpired ? [describeLiftedRetention(target)] : []),
+    ...(retentionMs === undefined ? [] : [describeLongerRetention(target, retentionMs, counts)]),
+    ...[gate.writeGate.validationNote].filter(it => it !== undefined),
     ...gate.schemas.notes(),
   ]
   return {
     sourceRanges,
-    target: counts.hasExpired ? withUnlimitedRetention(target) : target,
+    target: retentionMs === undefined ? target : withRetention(target, retentionMs),
     gate,
     counts,
     problem: problems[0],
@@ -115,12 +122,27 @@ function findExpiryTimeMs(newTarget: CopyTarget, request: CopyRequest): number |
   return hasExpiry(newTarget, request) ? Date.now() - readLimit(newTarget.settings, 'retention.ms') : undefined
 }
 
-function describeLiftedRetention({ settings }: CopyTarget): string {
+/** Other people share any cluster but the local one, so its topic must still expire. The oldest record gets one more retention period. */
+async function chooseLongerRetention(
+  { target }: CopyContext,
+  { settings }: CopyTarget,
+  { oldestTimeMs }: RecordTally,
+): Promise<string> {
+  if (await isPersistentLocalCluster(target.client)) return unlimitedRetention.value
+  const retentionMs = readLimit(settings, 'retention.ms')
+  return String(Math.max(0, Date.now() - oldestTimeMs) + (Number.isFinite(retentionMs) ? retentionMs : defaultRetentionMs))
+}
+
+function describeLongerRetention({ settings }: CopyTarget, newRetentionMs: string, { hasReadAll }: RecordTally): string {
   const retentionMs = readLimit(settings, 'retention.ms')
   const reason = Number.isFinite(retentionMs)
     ? `some records are older than ${formatDuration(retentionMs)}`
     : 'its default retention is unknown'
-  return `The new topic gets retention.ms=-1, because ${reason}.`
+  const duration =
+    newRetentionMs === unlimitedRetention.value
+      ? ''
+      : ` (${formatDuration(Number(newRetentionMs))})${hasReadAll ? '' : ' or more'}`
+  return `The new topic gets retention.ms=${newRetentionMs}${duration}, because ${reason}.`
 }
 
 function describeSettings({ exists, settings, inherited }: CopyTarget, { keepTimestamp }: CopyRequest): string[] {
@@ -134,6 +156,8 @@ function describeSettings({ exists, settings, inherited }: CopyTarget, { keepTim
 }
 
 interface FirstPass extends Pick<CopyCheck, 'target' | 'gate' | 'counts'> {
+  /** Whether the new topic's retention depends on the oldest record. */
+  readonly needsOldest: boolean
   readonly problems: readonly unknown[]
   readonly addProblem: (error: unknown) => undefined
 }
@@ -141,7 +165,7 @@ interface FirstPass extends Pick<CopyCheck, 'target' | 'gate' | 'counts'> {
 async function checkRecords(
   context: CopyContext,
   sourceRanges: CopyRanges,
-  { target, gate, counts, problems, addProblem }: FirstPass,
+  { target, gate, counts, needsOldest, problems, addProblem }: FirstPass,
   { extent, onProgress }: CheckOptions,
 ) {
   const deadlineMs = performance.now() + sampleTimeoutMs
@@ -151,7 +175,7 @@ async function checkRecords(
   let mayReject: boolean | undefined
   const mustReadOn = async () => {
     if (problems.length > 0) return false
-    if (counts.mayFindExpired || gate.mayFindSchemas) return true
+    if (needsOldest || gate.mayFindSchemas) return true
     mayReject ??= !context.request.skipsRefused && (await gate.mayReject(target))
     return mayReject
   }
@@ -170,16 +194,22 @@ async function checkRecords(
   })
 }
 
+interface CheckedRound extends CheckedRecords {
+  /** Set if masking has yet to be applied to the timestamps. */
+  readonly moveTimestamp?: CopyContext['moveTimestamp']
+}
+
 /** Masking takes most of a masked copy's time. So unless the result must be exact, a round is masked only if its contents matter. */
 async function checkRound(
-  { masker }: CopyContext,
+  { masker, moveTimestamp }: CopyContext,
   gate: CopyGate,
   records: readonly SourceRecord[],
   { isExact }: { readonly isExact: boolean },
-): Promise<CheckedRecords> {
+): Promise<CheckedRound> {
   if (masker !== undefined && !isExact) {
     const unmasked = await gate.check(records, { isDryRun: true, isMasked: false })
-    if (unmasked.rejectedCount === 0 && unmasked.kept.every(it => it.record.encodedAs === undefined)) return unmasked
+    if (unmasked.rejectedCount === 0 && unmasked.kept.every(it => it.record.encodedAs === undefined))
+      return { ...unmasked, moveTimestamp }
   }
   return await gate.check(records, { isDryRun: true })
 }
@@ -191,28 +221,21 @@ class RecordTally {
   rejected = 0
   /** The format in which the gate encodes some of the records, such as Avro. */
   encodedAs: string | undefined
-  /** Whether the new topic's retention would delete one of the records. */
-  hasExpired = false
+  /** The lowest timestamp that would be written. */
+  oldestTimeMs = Number.POSITIVE_INFINITY
   hasReadAll = false
   /** The number of skipped records, by reason. */
   leftOut: CopyPosition['leftOut'] = []
   readonly firstRecords: CopiedRecord[] = []
-  readonly #expiryTimeMs: number | undefined
 
-  constructor(expiryTimeMs: number | undefined) {
-    this.#expiryTimeMs = expiryTimeMs
-  }
-
-  get mayFindExpired(): boolean {
-    return this.#expiryTimeMs !== undefined && !this.hasExpired
-  }
-
-  add({ kept, rejectedCount, leftOut }: CheckedRecords, { isLastRound }: { readonly isLastRound: boolean }): void {
-    const expiryTimeMs = this.#expiryTimeMs ?? Number.NEGATIVE_INFINITY
+  add({ kept, rejectedCount, leftOut, moveTimestamp }: CheckedRound, { isLastRound }: { readonly isLastRound: boolean }): void {
     this.records += kept.length
     this.rejected += rejectedCount
     this.encodedAs ??= kept.find(it => it.record.encodedAs !== undefined)?.record.encodedAs
-    this.hasExpired ||= kept.some(({ record: { timestampMs } }) => timestampMs !== undefined && timestampMs < expiryTimeMs)
+    for (const {
+      record: { timestampMs },
+    } of kept)
+      if (timestampMs !== undefined) this.oldestTimeMs = Math.min(this.oldestTimeMs, moveTimestamp?.(timestampMs) ?? timestampMs)
     this.hasReadAll = isLastRound
     this.leftOut = sumLeftOut(this.leftOut, leftOut)
     this.firstRecords.push(...kept.slice(0, firstRecordsMax - this.firstRecords.length))

@@ -5,14 +5,16 @@
 import { refused } from '../../base/failures.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import { framedSchemaId } from '../../formats/decoders/schemas/framings.ts'
-import { type RecordPart, type SchemaId, SchemaIdFinder, withSchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
+import { type SchemaId, SchemaIdFinder, withSchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { registryClient, type RegistryClient } from '../../connections/registry/client.ts'
 import { type CandidateSchema, CandidateSchemas, copyWithoutSchemasHint } from './candidate-schemas.ts'
 import type { CopyContext } from './copy-context.ts'
 import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
+import type { TopicUsage } from '../../records/produce/write-check/topic-usage.ts'
 import { checkSuccessorLocally } from '../../records/schema-check/check-schema.ts'
-import { assertCompatible, findOrRegisterSchema, withoutContext } from './register-copied-schema.ts'
+import { assertCompatible, findOrRegisterSchema } from './register-copied-schema.ts'
+import { chooseTargetSubject } from './target-subject.ts'
 
 export class CopiedSchemas {
   readonly #context: CopyContext
@@ -20,10 +22,14 @@ export class CopiedSchemas {
   readonly #candidates: CandidateSchemas
   /** Tells real schema ids from bytes that only look like one. */
   readonly #idFinder: SchemaIdFinder<CandidateSchema>
+  readonly #targetUsage: TopicUsage
+  /** The subject in the target's registry of each collected schema that has been looked up there. */
+  readonly #subjects = new Map<CandidateSchema, string>()
 
-  constructor(context: CopyContext) {
+  constructor(context: CopyContext, targetUsage: TopicUsage) {
     const { source, target } = context
     this.#context = context
+    this.#targetUsage = targetUsage
     this.#targetRegistry = target.registry && registryClient(target.registry)
     this.#candidates = new CandidateSchemas({ topic: context.request.topic, signal: context.signal, registry: source.registry })
     this.#idFinder = new SchemaIdFinder(context.request.topic, this.#candidates.find)
@@ -63,7 +69,7 @@ export class CopiedSchemas {
     const missingSchemas = this.#candidates.listUsed().filter(it => it.inTarget === undefined)
     for (const candidate of missingSchemas.toSorted(compareOldestFirst)) {
       const { built: next, id } = candidate
-      const subject = this.#findSubjectInTarget(candidate)
+      const subject = await this.#findSubjectInTarget(candidate)
       const earlier = earlierBySubject.get(subject)
       earlierBySubject.set(subject, next)
       if (registry !== null && earlier !== undefined && next !== undefined)
@@ -89,16 +95,14 @@ export class CopiedSchemas {
 
   /** Returns a sentence for each collected schema, which says what it becomes in the target. */
   describe(): string[] {
-    return [...new Set(this.#candidates.listUsed().map(it => describeSchema(it, this.#findSubjectInTarget(it))))]
+    return [...new Set([...this.#subjects].map(([candidate, subject]) => describeSchema(candidate, subject)))]
   }
 
   /** Whether the bytes of some keys may change, and with them their hash. */
   changesKeys(): boolean {
-    const { source, target } = this.#context
     // A registry gives a schema the same id under every subject.
-    const isSameRegistry = source.registry?.url === target.registry?.url
     const changesId = ({ schema, inTarget }: CandidateSchema) =>
-      inTarget === undefined ? !isSameRegistry : inTarget.id !== schema.id
+      inTarget === undefined ? !this.#isSameRegistry : inTarget.id !== schema.id
     return this.#candidates.listUsed().some(it => it.part === 'key' && changesId(it))
   }
 
@@ -125,13 +129,20 @@ export class CopiedSchemas {
           'REGISTRY_REQUIRED',
         )
       const registration = { registry, sourceSchemas, resolvedSchema, isDryRun, signal }
-      candidate.inTarget = await findOrRegisterSchema(registration, schema, this.#findSubjectInTarget(candidate))
+      candidate.inTarget = await findOrRegisterSchema(registration, schema, await this.#findSubjectInTarget(candidate))
     }
   }
 
-  #findSubjectInTarget({ subjects, part }: CandidateSchema): string {
-    const { request } = this.#context
-    return targetSubject(subjects, part, request.topic, request.to.topic)
+  async #findSubjectInTarget(candidate: CandidateSchema): Promise<string> {
+    const source = { topic: this.#context.request.topic, sharesRegistry: this.#isSameRegistry }
+    const subject = this.#subjects.get(candidate) ?? (await chooseTargetSubject(candidate, this.#targetUsage, source))
+    this.#subjects.set(candidate, subject)
+    return subject
+  }
+
+  get #isSameRegistry(): boolean {
+    const { source, target } = this.#context
+    return source.registry?.url === target.registry?.url
   }
 }
 
@@ -145,29 +156,4 @@ function describeSchema({ schema: { id, references }, inTarget }: CandidateSchem
   }
   const idInTarget = inTarget.id === id ? 'the same id' : `the id ${inTarget.id}`
   return `Schema ${id} is version ${inTarget.version} of ${subjectInTarget}, with ${idInTarget}.`
-}
-
-/**
- * Returns the subject that producers of the target topic would use, assuming the same subject name strategy as in the source.
- * For a copy from `orders` to `archive`:
- * - TopicNameStrategy: `orders-value` becomes `archive-value`.
- * - TopicRecordNameStrategy: `orders-shop.Order` becomes `archive-shop.Order`.
- * - RecordNameStrategy: `shop.Order` stays as it is.
- */
-export function targetSubject(
-  sourceSubjects: readonly string[],
-  part: RecordPart,
-  sourceTopic: string,
-  targetTopic: string,
-): string {
-  // Removes the prefix of a registry context, such as `:.shop:`.
-  const subjects = sourceSubjects.map(withoutContext)
-  const subjectsWithRecordName = subjects.filter(subject => !/-(key|value)$/.test(subject))
-  const [firstWithRecordName] = subjectsWithRecordName
-  const usesTopicNameStrategy = subjects.includes(`${sourceTopic}-${part}`) || firstWithRecordName === undefined
-  if (usesTopicNameStrategy) return `${targetTopic}-${part}`
-  const topicRecordSubject = subjectsWithRecordName.find(subject => subject.startsWith(`${sourceTopic}-`))
-  if (topicRecordSubject !== undefined) return `${targetTopic}${topicRecordSubject.slice(sourceTopic.length)}`
-  // A record name has no hyphen, so anything up to a hyphen is the name of some other topic.
-  return firstWithRecordName.replace(/^.*-/, `${targetTopic}-`)
 }

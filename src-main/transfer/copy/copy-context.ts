@@ -49,6 +49,8 @@ export interface CopyContext {
   readonly change?: ((records: readonly SourceRecord[]) => Promise<readonly (LogRecord | string)[]>) | undefined
   /** Set if `change` masks the records. */
   readonly masker?: Masker
+  /** What masking does to a record's timestamp. */
+  readonly moveTimestamp?: (timestampMs: number) => number
   /** Set if records that cannot be masked are skipped although the user has not chosen that. */
   readonly skipsByDefault?: boolean
   /** The offsets to copy, if they have been resolved already. `coverage` says which of the selected records they leave out, and why. */

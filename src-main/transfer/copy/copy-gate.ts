@@ -6,7 +6,7 @@ import { isSameEndpoint } from '../../../broker-core/kafka/env/network.ts'
 import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { CopyPosition } from '../../contract/views/copy.ts'
-import { findFraming, type RecordPart, type SchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
+import { findFraming, type RecordPart, recordParts, type SchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
 import { endOf, type LogRecord } from '../../formats/log-record.ts'
 import { Rejection } from '../../records/produce/write-check/rejection.ts'
 import { toEncodedRecord } from '../../records/produce/write-check/part-format.ts'
@@ -77,7 +77,7 @@ export class CopyGate {
     this.#options = options
     this.#gate = gate
     this.#hasSampledSchemaIds = hasSampledSchemaIds
-    this.schemas = new CopiedSchemas(context)
+    this.schemas = new CopiedSchemas(context, check.usage)
     // A filter may select other records the next time, and masking changes them.
     if (context.request.filter || context.change) this.#verified.end()
   }
@@ -139,7 +139,8 @@ export class CopyGate {
       : placement.customPartitionerOf !== undefined
     const mayMisread = format !== 'as-is' && (origin?.requiresProof === true || (audience === 'user' && target.exists))
     const mayExpire = keepsOldRecords !== true && hasExpiry(target, request)
-    if (hasSchema || mayLackPartition || mayMisread || mayExpire) return true
+    const isPlainJson = recordParts.some(part => this.#gate.isPlainJson(part))
+    if (hasSchema || isPlainJson || mayLackPartition || mayMisread || mayExpire) return true
     return isStricterThanSource(target.settings, await readSettings(source.client, request.topic, signal), request)
   }
 
@@ -247,8 +248,9 @@ export class CopyGate {
   #chooseFormats(record: LogRecord): CandidateRecord['formats'] {
     const { topic, withSchemas } = this.#context.request
     if (withSchemas) return undefined
-    // Without schemas, the user means the bytes of whatever has a schema id.
-    const findFormat = (part: RecordPart) => (findFraming(topic, part, record) === undefined ? undefined : 'as-is')
+    // Without schemas, the user means the bytes of whatever has a schema id. That does not make them readable as plain JSON.
+    const findFormat = (part: RecordPart) =>
+      this.#gate.isPlainJson(part) || findFraming(topic, part, record) === undefined ? undefined : 'as-is'
     return { key: findFormat('key'), value: findFormat('value') }
   }
 

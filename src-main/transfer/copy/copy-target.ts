@@ -53,17 +53,17 @@ export async function findTarget({ source, target, request, signal }: CopyContex
   }
   const { partitions } = await source.client.topic(request.topic, { signal })
   // On the new topic, a retention that is only the source's default would count as chosen, and the records would not be kept.
-  const omitsDefaultRetention = await isPersistentLocalCluster(target.client)
-  const isRead = ({ name, source }: ConfigValue) => !omitsDefaultRetention || name !== 'retention.ms' || source === 'topic'
+  const isLocal = await isPersistentLocalCluster(target.client)
+  const isRead = ({ name, source }: ConfigValue) => !isLocal || name !== 'retention.ms' || source === 'topic'
   const sourceSettings = await readSettings(source.client, request.topic, signal, isRead)
   const inherited =
     sourceSettings && Object.fromEntries(Object.entries(sourceSettings).filter(([name]) => inheritedSettings.includes(name)))
   const newTarget = { exists: false, id: null, partitionCount: partitions.length, settings: inherited, inherited }
-  return shiftsTimestamps(request) ? withUnlimitedRetention(newTarget) : newTarget
+  return isLocal && shiftsTimestamps(request) ? withRetention(newTarget, unlimitedRetention.value) : newTarget
 }
 
-export function withUnlimitedRetention(newTarget: CopyTarget): CopyTarget {
-  const config = { [unlimitedRetention.name]: unlimitedRetention.value }
+export function withRetention(newTarget: CopyTarget, retentionMs: string): CopyTarget {
+  const config = { 'retention.ms': retentionMs }
   return { ...newTarget, settings: { ...newTarget.settings, ...config }, inherited: { ...newTarget.inherited, ...config } }
 }
 

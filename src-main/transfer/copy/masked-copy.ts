@@ -49,11 +49,12 @@ export async function withMasking(
     request: { ...request, masking },
     ranges,
     masker,
+    moveTimestamp: topicMasker.moveTimestamp,
     skipsByDefault: masking.unmaskable === 'skip' && request.masking.unmaskable === undefined,
     // The copy passes all records through `change` before it produces them.
     change: records => maskRecords(topicMasker, records, lookahead),
   }
-  if (shiftsTimestamps(maskedContext.request)) assertTargetAcceptsShiftedTimes(await findTarget(maskedContext))
+  if (shiftsTimestamps(maskedContext.request)) assertTargetAcceptsShiftedTimes(await findTarget(maskedContext), request)
   return maskedContext
 }
 
@@ -141,9 +142,10 @@ async function maskRecords(
  * Shifted timestamps are up to `shiftMsMax` old. The target topic must neither reject such records, nor delete them at once through
  * retention. The worst case is checked, because a rejection of single records would reveal the shift.
  */
-function assertTargetAcceptsShiftedTimes({ settings }: CopyTarget): void {
+function assertTargetAcceptsShiftedTimes({ exists, settings }: CopyTarget, { continueFrom }: CopyRequest): void {
   const limits = ['message.timestamp.before.max.ms', 'message.timestamp.difference.max.ms']
-  if (hasCleanupPolicy(settings, 'delete')) limits.push('retention.ms')
+  // A topic that the copy creates, possibly in an earlier run, gets a retention that covers the records.
+  if (exists && continueFrom === undefined && hasCleanupPolicy(settings, 'delete')) limits.push('retention.ms')
   const exceededLimit = limits.find(name => readLimit(settings, name) < shiftMsMax)
   if (exceededLimit !== undefined && !usesLogAppendTime(settings))
     throw refused(

@@ -45,6 +45,7 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
   const report = (end?: { readonly done: boolean }) => {
     reportedAtMs = performance.now()
     const { records, line } = writer
+    const validationNote = gates.text.validationNote ?? gates.raw.validationNote
     job.emit({
       path: input.path,
       phase: 'writing',
@@ -57,6 +58,7 @@ export async function importPipe(job: ImportJob, pipe: PipeRequest, input: Input
       ranges: ranges.list(),
       done: end?.done === true,
       ...(partitionerNote !== undefined && { notes: [partitionerNote] }),
+      ...(validationNote !== undefined && { validationNote }),
       ...(end && { unconfirmed: counts.sent - counts.notWritten - records }),
     })
   }

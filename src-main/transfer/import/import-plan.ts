@@ -167,6 +167,7 @@ export class ImportPlan {
       file.caveats().warnings,
       line === undefined ? [] : `This topic is compacted, so a null value, as in line ${line}, deletes its key.`,
       this.#timeWarning ?? [],
+      this.gate.validationNote ?? [],
       file.findings().warnings,
     ].flat()
   }

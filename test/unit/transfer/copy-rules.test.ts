@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { CopyPosition } from '../../../src-main/contract/views/copy.ts'
 import { advancePosition, findEarlierChoices, withArrivedRecords } from '../../../src-main/transfer/copy/copy-position.ts'
-import { targetSubject } from '../../../src-main/transfer/copy/copied-schemas.ts'
+import { targetSubject } from '../../../src-main/transfer/copy/target-subject.ts'
 import type { CopyRequest, SourceRecord } from '../../../src-main/transfer/copy/copy-context.ts'
 import { isStricterThanSource } from '../../../src-main/transfer/copy/copy-target.ts'
 import { VerifiedRecords } from '../../../src-main/transfer/copy/verified-records.ts'

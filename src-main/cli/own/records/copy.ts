@@ -104,6 +104,7 @@ const newTimesHint = '--new-times uses the current time.'
 
 const rejectionHints: Readonly<Partial<Record<RejectionCode, string>>> = {
   poison: noEncodeHint,
+  'format-guess': noEncodeHint,
   'foreign-schema-id': '--registry names the source’s registry; --no-schemas copies the ids as they are.',
   'registry-unavailable': `--to-registry names the target’s registry; ${noEncodeHint}`,
   retention: newTimesHint,

@@ -127,6 +127,7 @@ const timeAdvice = 'Add --new-times to use the current time, or --skip-refused t
 
 const flagAdvice: Readonly<Partial<Record<RejectionCode, string>>> = {
   poison: poisonAdvice,
+  'format-guess': 'Add --no-encode to write the file’s text or bytes, which consumers may not be able to read.',
   'foreign-schema-id': poisonAdvice,
   'line-schema': skipAdvice,
   retention: timeAdvice,

@@ -16,6 +16,8 @@ export interface ProduceResult {
   readonly nextLine?: number
   /** Names the partitioner that was chosen, if the topic's producers use several. */
   readonly partitionerNote?: string | undefined
+  /** Says why a record could not be validated against its JSON Schema. */
+  readonly validationNote?: string | undefined
 }
 
 const listedPartitionsMax = 20

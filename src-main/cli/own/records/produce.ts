@@ -37,7 +37,10 @@ export const produce = defineCommand({
       (error: unknown) => ({ isDone: false, error }),
     )
     if (given.json) await io.write(`${JSON.stringify(result)}\n`)
-    else if (result.records > 0) await io.write(`${[describeProduced(result), result.partitionerNote ?? []].flat().join('\n')}\n`)
+    else if (result.records > 0)
+      await io.write(
+        `${[describeProduced(result), result.partitionerNote ?? [], result.validationNote ?? []].flat().join('\n')}\n`,
+      )
     if (!outcome.isDone) throw explainEnd(outcome.error, result, cluster)
     // Otherwise a failure earlier in the pipeline would end with status 0.
     if (result.records === 0) throw new CommandFailure('Nothing was produced: standard input has no records.')
@@ -81,7 +84,7 @@ async function produceArguments(job: ProduceJob, isAvroJson: boolean | undefined
   try {
     // Ctrl+C waits for the response, because a cancelled request may still be written.
     const { signal } = new AbortController()
-    const { partition, offset, partitionerNote } = await cluster.call(
+    const { partition, offset, partitionerNote, validationNote } = await cluster.call(
       'records.produce',
       { ...record, fillPlaceholders: true },
       { signal },
@@ -91,6 +94,7 @@ async function produceArguments(job: ProduceJob, isAvroJson: boolean | undefined
       partitions: [{ partition, records: 1, firstOffset: offset, lastOffset: offset }],
       unconfirmed: 0,
       partitionerNote,
+      validationNote,
     })
     return true
   } catch (error) {
@@ -131,12 +135,13 @@ async function produceMany({ given, io, cluster, onResult }: ProduceJob, record:
   let last: ProduceProgress | undefined
   const onItem = (progress: ProduceProgress) => {
     last = progress
-    const { acked, sent, ranges, partitionerNote } = progress
+    const { acked, sent, ranges, partitionerNote, validationNote } = progress
     onResult({
       records: acked,
       partitions: ranges ?? [],
       unconfirmed: ranges === undefined ? null : sent - acked,
       partitionerNote,
+      validationNote,
     })
   }
   const request = { ...record, count: given.count ?? 1, ratePerSecond: given.rate ?? null }
@@ -175,8 +180,15 @@ async function produceInput(job: ProduceJob, isAvroJson: boolean | undefined): P
       const onItem = (progress: TransferProgress) => {
         if (last === undefined) feedInput(job, run, signal).catch((error: unknown) => feedFailed.abort(error))
         last = progress
-        const { records, ranges = [], unconfirmed = null, line = 1, done, notes } = progress
-        onResult({ records, partitions: ranges, unconfirmed, partitionerNote: notes?.[0], ...(!done && { nextLine: line }) })
+        const { records, ranges = [], unconfirmed = null, line = 1, done, notes, validationNote } = progress
+        onResult({
+          records,
+          partitions: ranges,
+          unconfirmed,
+          partitionerNote: notes?.[0],
+          validationNote,
+          ...(!done && { nextLine: line }),
+        })
       }
       await cluster.run('transfer.import', request, { signal, onItem })
     },

@@ -4,6 +4,7 @@
 import { validate, type OutputUnit } from '@cfworker/json-schema'
 import { formatErrorPath, type SchemaCheck } from '../decoder.ts'
 import type { Dialect } from './json-schema-dialects.ts'
+import { removeInvalidPatterns } from './json-schema-patterns.ts'
 import { resolveJsonSchema, type ResolvedJsonSchema } from './resolve-json-schema.ts'
 import type { ReferencedSchema } from './schema-references.ts'
 
@@ -79,6 +80,23 @@ function createValidator(
     const unchecked = `the schema cannot be used: ${(error as Error).message}`
     return () => ({ unchecked })
   }
+  let partialSchema: ResolvedJsonSchema | undefined
+  let skippedPatterns: readonly string[] | undefined
+  const validateValue = (value: unknown): Violations => {
+    try {
+      return findViolations(value, resolvedSchema)
+    } catch (error) {
+      // The library compiles a pattern only when a value needs it.
+      if (!(error instanceof SyntaxError)) throw error
+      partialSchema ??= resolveJsonSchema(schema, references, overrides)
+      skippedPatterns ??= removeInvalidPatterns(partialSchema)
+      const violations = findViolations(value, partialSchema)
+      if ('unchecked' in violations || violations.length > 0) return violations
+      return {
+        unchecked: `JavaScript cannot compile the pattern ${skippedPatterns.join(' or ')}, so only the rest of the schema was checked`,
+      }
+    }
+  }
   return text => {
     if (text.length > validatedCharsMax)
       return { unchecked: `it has more than ${validatedCharsMax / 1_048_576} million characters` }
@@ -90,23 +108,21 @@ function createValidator(
       return []
     }
     try {
-      const stopsAtFirstError = false
-      const { valid, errors } = validate(
-        value,
-        resolvedSchema.root,
-        resolvedSchema.draft,
-        resolvedSchema.parts,
-        stopsAtFirstError,
-      )
-      if (valid) return []
-      const causes = selectRootCauses(errors)
-      if (causes.length > 0 && causes.every(error => mayBeRoundingError(value, error)))
-        return { unchecked: 'it has integers that are too large to compare exactly' }
-      return causes.map(error => toViolation(value, error))
+      return validateValue(value)
     } catch (error) {
       return { unchecked: explainValidatorError(error as Error) }
     }
   }
+}
+
+function findViolations(value: unknown, { root, draft, parts }: ResolvedJsonSchema): Violations {
+  const stopsAtFirstError = false
+  const { valid, errors } = validate(value, root, draft, parts, stopsAtFirstError)
+  if (valid) return []
+  const causes = selectRootCauses(errors)
+  if (causes.length > 0 && causes.every(error => mayBeRoundingError(value, error)))
+    return { unchecked: 'it has integers that are too large to compare exactly' }
+  return causes.map(error => toViolation(value, error))
 }
 
 const exactKeywords = new Set(['multipleOf', 'uniqueItems', 'exclusiveMinimum', 'exclusiveMaximum'])

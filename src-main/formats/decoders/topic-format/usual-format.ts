@@ -43,7 +43,7 @@ type ValidFramed = Extract<PartClass, { kind: 'framed' }>
 /** The share of the runs, or of the parts, that counts as a clear majority. */
 const majorityShare = 0.75
 
-const hasSchemaId = ({ kind }: PartClass): boolean => kind === 'framed' || kind === 'broken-framed' || kind === 'unknown'
+export const hasSchemaId = ({ kind }: PartClass): boolean => kind === 'framed' || kind === 'broken-framed' || kind === 'unknown'
 const looksLikeJson = ({ kind }: PartClass): boolean => kind === 'json' || kind === 'broken-json'
 
 /** `sample` has a run for each of several positions in the topic, oldest first. */

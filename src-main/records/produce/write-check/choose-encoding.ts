@@ -110,18 +110,24 @@ async function rejectUnavailableSchema({ part, usage }: TopicPart, hasBinaryForm
 }
 
 async function choosePlain({ part, usage }: TopicPart): Promise<EncodingChoice> {
-  const { registry, topic } = usage.target
+  const { registry } = usage.target
   const { name, latest } = await usage.findSubject(part)
   if (latest !== undefined && latest.type !== 'JSON')
     return { kind: 'plain', note: `The subject ${name} exists, but the topic’s records do not use it.` }
   if (part === 'key' || !(await usage.isEmpty())) return { kind: 'plain' }
   if (registry === null)
     return { kind: 'plain', note: 'No record shows the topic’s format, and there is no schema registry to check.' }
-  // TopicRecordNameStrategy names a subject `orders-com.shop.Placed`.
-  const { items: subjects } = await orFailure('list the subjects', () => fetchSubjectNames(registryClient(registry)))
-  const isOfTopic = (subject: string) =>
-    subject.startsWith(`${topic}-`) && /^(?!key$)[\w.]+$/.test(subject.slice(topic.length + 1))
-  const eventSubjects = subjects.filter(isOfTopic)
+  const eventSubjects = await listEventSubjects(usage)
   if (eventSubjects.length === 0) return { kind: 'plain' }
   throw badInput('the topic has a subject for each event type', `Choose one of these subjects: ${eventSubjects.join(', ')}.`)
+}
+
+/** TopicRecordNameStrategy names a subject `orders-com.shop.Placed`. */
+export const isEventSubject = (subject: string, topic: string): boolean =>
+  subject.startsWith(`${topic}-`) && /^(?!(?:key|value)$)[\w.]+$/.test(subject.slice(topic.length + 1))
+
+export async function listEventSubjects({ target: { registry, topic } }: TopicUsage): Promise<string[]> {
+  if (registry === null) return []
+  const { items: subjects } = await orFailure('list the subjects', () => fetchSubjectNames(registryClient(registry)))
+  return subjects.filter(subject => isEventSubject(subject, topic))
 }

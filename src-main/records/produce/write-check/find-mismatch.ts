@@ -30,7 +30,7 @@ export interface MismatchContext {
   readonly part: 'key' | 'value'
   /** What a sample of the topic's records shows. */
   readonly usage: PartUsage
-  /** The registry subject that is named after the topic, such as `orders-value`, with its latest schema if it exists. */
+  /** The topic's subject in the registry, such as `orders-value`, with its latest schema if it exists. */
   readonly subject: SubjectOfPart
   readonly decoding: Decoding
   /** True if the records are copied from another topic, and their schemas will be registered anew for this one. */

@@ -1,17 +1,17 @@
 // Encodes the keys or the values of a write, and rejects those that the topic's consumers could not read.
-// A mismatch is a *fact* if the topic has a schema. Otherwise it rests on a sample of the topic's records, and is a *guess*.
+// A mismatch is a *fact* if the topic has a schema, or if a schema id meets plain JSON. Otherwise it is a *guess* from the topic's sample.
 import { type Steps, waitFor } from '../../../base/steps.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { PartEncoding } from '../../../contract/views/records.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
 import type { RecordPart } from '../../../formats/decoders/schemas/schema-ids.ts'
-import { isSchema } from '../../../formats/decoders/schemas/schemas.ts'
-import { isDominant } from '../../../formats/decoders/topic-format/usual-format.ts'
+import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
+import { hasSchemaId, isDominant } from '../../../formats/decoders/topic-format/usual-format.ts'
 import { type SerializedRecord, withEnvelopeHeaders } from '../encode-record.ts'
 import { findMissingSchema } from './choose-encoding.ts'
 import type { EncodedText } from './encoding-loader.ts'
-import { findTopicMismatch, findUuidMismatch, type MismatchContext } from './find-mismatch.ts'
+import { checkPlainJson, findTopicMismatch, findUuidMismatch, type MismatchContext } from './find-mismatch.ts'
 import { toWrittenBytes, type WrittenBytes } from './part-format.ts'
 import { Rejection } from './rejection.ts'
 import { checkSchemaId, type WriteOrigin } from './schema-id-check.ts'
@@ -29,6 +29,7 @@ export type PartHandling = 'encode' | 'encode-with-schema' | 'check' | 'as-is'
 
 interface PartCheckOptions {
   readonly rejectsGuesses: boolean
+  readonly isTest: boolean
   readonly origin: WriteOrigin | undefined
 }
 
@@ -41,18 +42,24 @@ interface Reading {
 
 interface PartFacts {
   readonly hasSchema: boolean
+  readonly isPlainJson: boolean
   /** Whether text is guessed to be wrong, because the topic's records are binary. */
   readonly rejectsText: boolean
   /** What text can be encoded with. A format without a schema, such as int64 or CBOR, must be established by the records. */
   readonly encoding: 'schema' | 'schemaless' | undefined
-  /** Set if the topic's records have schema ids, but text cannot be encoded because their schema is unavailable. */
+  /** Set if text may need a schema, but cannot be encoded because that is unavailable. */
   readonly missingSchema: Rejection | undefined
 }
 
 const acceptedEnvelopesMax = 1_000
+const openingBrace = 0x7b
 
 const hasEnvelope = ({ envelopes }: TextRecord, part: RecordPart): boolean =>
   envelopes?.[part] !== undefined || envelopes?.alternatives?.[part] !== undefined
+
+/** A quick test that rules out most plain JSON. */
+const mayHaveSchemaId = (bytes: Uint8Array, { headers }: { readonly headers: readonly unknown[] }): boolean =>
+  headers.length > 0 || bytes[0] !== openingBrace
 
 export const withEncodedPart = (
   record: SerializedRecord,
@@ -66,6 +73,8 @@ export const withEncodedPart = (
 
 export class PartCheck {
   readonly hasSchema: boolean
+  readonly isPlainJson: boolean
+  validationNote: string | undefined
   readonly #facts: PartFacts
   readonly #part: RecordPart
   readonly #usage: TopicUsage
@@ -82,6 +91,7 @@ export class PartCheck {
     this.#options = options
     this.#readings = { given, encoded }
     this.hasSchema = facts.hasSchema
+    this.isPlainJson = facts.isPlainJson
     this.#facts = facts
   }
 
@@ -114,6 +124,7 @@ export class PartCheck {
     const bytes = record[this.#part]
     if (bytes === null || handling === 'as-is') return false
     if (this.hasSchema || this.encodesText(handling) || this.#options.rejectsGuesses) return true
+    if (this.isPlainJson && mayHaveSchemaId(bytes, record)) return true
     return bytes[0] === 0 || hasEnvelope(record, this.#part) || (this.#options.origin !== undefined && record.headers.length > 0)
   }
 
@@ -196,12 +207,17 @@ export class PartCheck {
   }
 
   *#findMismatch(record: WrittenBytes, reading: Reading): Steps<Rejection | undefined> {
-    if (!this.hasSchema && !this.#options.rejectsGuesses) return undefined
     const part = this.#part
     const bytes = record[part] as Uint8Array
     const { context, acceptedEnvelopes } = reading
     const { decoding, usage } = context
     const framing = findUsedFraming(context.source, part, record)
+    if (this.isPlainJson && bytes.length > 0 && (framing !== undefined || !isText(bytes))) {
+      yield* waitFor(decoding.prepare([record]))
+      if (hasSchemaId(decoding.classify(part, bytes, record)))
+        return this.#rejectMismatch(true, `the ${part} has a schema id, but the topic’s recent ${part}s are plain JSON`)
+    }
+    if (!this.hasSchema && !this.#options.rejectsGuesses) return undefined
     if (bytes.length === 0) {
       const hasOnlySubject = usage.mostFrequent === undefined && context.subject.latest !== undefined
       const needsSchemaId = (usage.expected.kind === 'framed' || hasOnlySubject) && framing === undefined
@@ -220,9 +236,18 @@ export class PartCheck {
     const mismatch = findTopicMismatch(record, context)
     if (mismatch !== undefined) return this.#rejectMismatch(this.hasSchema, `the ${part} ${mismatch}`)
     const schema = framing && context.source.schemas?.get(framing.schema)
+    if (framing !== undefined && isSchema(schema)) this.#noteUnvalidated(bytes.subarray(framing.start), schema)
+    else if (this.hasSchema && context.subject.latest !== undefined) this.#noteUnvalidated(bytes, context.subject.latest)
     if (framing !== undefined && isSchema(schema) && acceptedEnvelopes.size < acceptedEnvelopesMax)
       acceptedEnvelopes.set(framing.schema, { hasUuids: [schema, ...schema.references].some(it => it.schema.includes('"uuid"')) })
     return undefined
+  }
+
+  #noteUnvalidated(payload: Uint8Array, schema: RegisteredSchema): void {
+    if (schema.type !== 'JSON' || this.validationNote !== undefined) return
+    const result = checkPlainJson(payload, schema)
+    if (result !== undefined && 'unchecked' in result)
+      this.validationNote = `A ${this.#part} was not fully validated against its JSON Schema: ${result.unchecked}.`
   }
 
   #rejectMismatch(isFact: boolean, problem: string, hint?: string): Rejection {
@@ -233,28 +258,35 @@ export class PartCheck {
   }
 }
 
-async function findFacts(
-  check: WriteCheck,
-  { part, usage, subject }: MismatchContext,
-  options: PartCheckOptions,
-): Promise<PartFacts> {
+async function findFacts(check: WriteCheck, context: MismatchContext, options: PartCheckOptions): Promise<PartFacts> {
+  const { part, usage, subject } = context
   const { expected, isMostlyText, hasEstablishedFormat } = usage
   const rejectsText = options.rejectsGuesses && hasEstablishedFormat && isDominant(usage.windows, it => it.kind === 'binary')
   const defaultEncoding = await check.encoders[part].findDefault()
   // A topic that mixes formats and has no subject of its own, such as a dead-letter topic, accepts any of them.
   if (expected.kind === 'partly-framed' && subject.latest === undefined && usage.windows.flat().some(it => it.kind === 'text'))
-    return { hasSchema: false, rejectsText, encoding: undefined, missingSchema: undefined }
+    return { hasSchema: false, isPlainJson: false, rejectsText, encoding: undefined, missingSchema: undefined }
   const canEncodeWithSchema = defaultEncoding?.encoding === 'registry' || defaultEncoding?.encoding === 'schema'
   const missingSchema = canEncodeWithSchema
     ? undefined
-    : await findMissingSchema(check.usage, part, defaultEncoding !== undefined)
+    : ((await findMissingSchema(check.usage, part, defaultEncoding !== undefined)) ??
+      (options.isTest ? undefined : findDenial(context)))
   // Plain records overrule a subject that they don't use, unless its JSON Schema describes them.
   const describesRecords = subject.latest?.type === 'JSON' && expected.kind === 'json'
   const isSubjectBinding = subject.latest !== undefined && (describesRecords || !(hasEstablishedFormat && isMostlyText))
   return {
     hasSchema: canEncodeWithSchema || missingSchema !== undefined || isSubjectBinding,
+    isPlainJson: !options.isTest && expected.kind === 'json' && hasEstablishedFormat && !(await check.usage.hasDeadLetters()),
     rejectsText,
     encoding: canEncodeWithSchema ? 'schema' : defaultEncoding !== undefined && hasEstablishedFormat ? 'schemaless' : undefined,
     missingSchema,
   }
+}
+
+/** Keys are exempt: permissions often cover only the subject of the values, which must still be encoded. */
+function findDenial({ part, usage, subject: { name, problem, isDenied } }: MismatchContext): Rejection | undefined {
+  if (part === 'key' || isDenied !== true || usage.mostFrequent !== undefined) return undefined
+  const reason = `the registry denies access to the subject ${name}, and no record shows the topic’s format`
+  const hint = 'Check your permissions in the schema registry.'
+  return new Rejection('format-guess', reason, { part, problem: `${reason}: ${problem}`, hint })
 }

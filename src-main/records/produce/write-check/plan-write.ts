@@ -49,6 +49,7 @@ export async function planWrite(check: WriteCheck, request: PlanRequest, nowMs: 
     warnings: [
       keyWarning ?? [],
       gate.findPartitionerNote(typed) ?? [],
+      gate.validationNote ?? [],
       isFailedTombstone ? 'This value is not a tombstone. Only a null value deletes its key.' : [],
     ].flat(),
   }

@@ -18,6 +18,7 @@ import type { Schemas } from '../../../formats/decoders/schemas/schemas.ts'
 import { readSpringFraming } from '../../../formats/decoders/schemas/spring-header.ts'
 import { createTopicFormat } from '../../../formats/decoders/topic-format/topic-format.ts'
 import { isDominant, type UsualFormat } from '../../../formats/decoders/topic-format/usual-format.ts'
+import { parseDeadLetter } from '../../dead-letters/error-headers.ts'
 import { describePart, findMostFrequent, type PartFormat, type WrittenBytes } from './part-format.ts'
 import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
 import { addNewestRecords, recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
@@ -105,7 +106,7 @@ export class TopicUsage {
     return { topic: this.target.topic, schemas: this.schemas.schemas }
   }
 
-  /** Returns the subject that is named after the topic, such as `orders-value`. */
+  /** Returns the subject that the topic is associated with, or else the one that is named after it, such as `orders-value`. */
   findSubject(part: Part): Promise<SubjectOfPart> {
     return this.#subjects[part]()
   }
@@ -119,6 +120,12 @@ export class TopicUsage {
     const keys = new TopicKeys(this.hasSamplingFailed ? 'unreadable' : windows, partitionCount)
     if (!keys.isMixed || this.target.keySample !== undefined) return keys
     return new TopicKeys(await addNewestRecords(windows, this.target), partitionCount)
+  }
+
+  /** A dead-letter topic takes the records of any topic, in whatever format they have. */
+  async hasDeadLetters(): Promise<boolean> {
+    const records = await this.listRecent('value')
+    return records.filter(it => parseDeadLetter(it.headers) !== undefined).length > records.length / 2
   }
 
   /** True if no sampled record has a value. */
@@ -223,10 +230,10 @@ export class TopicUsage {
     if (registry === null || this.target.lacksSubject?.(name) === true) return { name }
     const lookup = getSubjectLookup(client)
     const outageProblem = lookup.findRecentOutage()
-    if (outageProblem === undefined) return await lookup.read(registry, name)
+    if (outageProblem === undefined) return await lookup.read(registry, { topic, part })
     // The registry has failed recently. Waiting for it again is only worthwhile if the new records may need a schema.
     const mayUseRegistry = (await this.isEmpty()) || (await this.listRecentFramings(part)).usesRegistry
-    if (mayUseRegistry) return await lookup.read(registry, name)
+    if (mayUseRegistry) return await lookup.read(registry, { topic, part })
     // This checks in the background whether the registry is back.
     lookup.probe(registry, name)
     return { name, problem: outageProblem }

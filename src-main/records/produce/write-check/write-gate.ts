@@ -24,7 +24,7 @@ interface TopicDescription {
 export interface GateOptions extends PlacementRequest {
   /**
    * A guess about the topic's format rejects only the records of a `user` in the UI and of an `agent`. A `test`, which includes seeds, may
-   * also write any timestamp, and new keys beside those that it has given partitions by hand.
+   * also write schema ids among plain JSON, any timestamp, and new keys beside those that it has given partitions by hand.
    */
   readonly audience: 'user' | 'agent' | 'script' | 'test'
   /** The user has confirmed the write, so rejections with `canConfirm` no longer apply. */
@@ -126,7 +126,7 @@ export class WriteGate {
     const { client, topic } = check.usage.target
     const { audience, origin, source, format = 'encode' } = options
     const partitionCount = options.topic?.partitionCount ?? (await client.topic(topic)).partitions.length
-    const partOptions = { rejectsGuesses: audience === 'user' || audience === 'agent', origin }
+    const partOptions = { rejectsGuesses: audience === 'user' || audience === 'agent', isTest: audience === 'test', origin }
     const openPart = (part: RecordPart) => (format === 'as-is' ? undefined : PartCheck.open(check, part, partOptions))
     const [configs, key, value, keys] = await Promise.all([
       options.topic === undefined ? readTopicConfigs(client, topic) : options.topic.configs,
@@ -147,6 +147,16 @@ export class WriteGate {
     const note =
       this.partitionCount === 1 ? 'The topic has only one partition.' : describePlacement(this.placement, this.#state.keys)
     return { partitioner, isProven: this.#state.keys.provenPartitioner === partitioner, note }
+  }
+
+  /** Whether the topic's keys or values are plain JSON, so that those with a schema id are rejected. */
+  isPlainJson(part: RecordPart): boolean {
+    return this.#state.parts[part]?.isPlainJson === true
+  }
+
+  /** Says why a record that was admitted so far could not be validated against its JSON Schema. */
+  get validationNote(): string | undefined {
+    return this.#state.parts.value?.validationNote ?? this.#state.parts.key?.validationNote
   }
 
   /** Names the partitioner if the gate has had to choose among those of the topic's producers. */

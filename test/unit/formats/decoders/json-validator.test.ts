@@ -62,6 +62,21 @@ it.each<[string, object, unknown]>([
   expect(Object.keys(check(schema, value, { 'date.json': date }) ?? { valid: true })).toEqual([verdict])
 })
 
+const javaOnly = { pattern: String.raw`^[\w-.]+$` }
+it.each<readonly [string, object, unknown]>([
+  ['misfit', { properties: { a: javaOnly, b: { type: 'integer' } } }, { a: 'x', b: 'old' }],
+  ['misfit', { properties: { a: javaOnly, b: { pattern: '^1$' } } }, { a: 'x', b: '2' }],
+  ['misfit', { patternProperties: { [javaOnly.pattern]: {} }, required: ['b'] }, { a: 1 }],
+  ['misfit', { oneOf: [{ ...javaOnly, maxLength: 1 }, { type: 'integer' }] }, 'xy'],
+  ['unchecked', { patternProperties: { [javaOnly.pattern]: {} }, additionalProperties: false }, { a: 1 }],
+  ['unchecked', { oneOf: [javaOnly, { pattern: String.raw`^\p{Punct}$` }] }, 'x'],
+  ['unchecked', { not: { $ref: 'java.json' } }, '!'],
+  ['unchecked', { if: javaOnly, else: true, ...JSON.parse('{"then":false}') }, '!'],
+  ['valid', { properties: { a: javaOnly } }, { b: 1 }],
+])('skips only the pattern that JavaScript cannot compile: %s for %j and %j', (verdict, schema, value) => {
+  expect(Object.keys(check(schema, value, { 'java.json': javaOnly }) ?? { valid: true })).toEqual([verdict])
+})
+
 it('does not blame a format for another violation', () => {
   expect(check({ properties: { date }, required: ['id'] }, { date: 'x' })).toEqual({ misfit: 'id is missing' })
 })
@@ -104,7 +119,7 @@ describe('a reference', () => {
 describe('a value is not checked', () => {
   it.each<readonly [string, object]>([
     ['the schema refers to "gone.json", which is not known', { $ref: 'gone.json' }],
-    ['the schema cannot be used: Invalid regular expression', { properties: { id: { pattern: '(?<!' } } }],
+    ['JavaScript cannot compile the pattern (?<!, so only the rest', { properties: { id: { pattern: '(?<!' } } }],
     ['its draft is older than draft 4', { $schema: 'http://json-schema.org/draft-03/schema#' }],
     ['it contains $dynamicRef', { items: { $dynamicRef: '#node' } }],
   ])('if %s', (reason, schema) => {

@@ -257,13 +257,33 @@ describe('formats', () => {
     expect(await admitValue(gate, '{"o":1}')).toBe('poison')
   })
 
-  it.each([403, 503])('rejects text only for a topic with schema ids if the registry responds with %d', async status => {
+  it.each([403, 503])('rejects text only if it may need a schema, while the registry responds with %d', async status => {
     const { url } = await failingRegistry(status)
     const avroGate = await openGate({ url, records: avroRecords })
     expect(await admitValue(avroGate, '{"n":1}')).toBe('registry-unavailable')
     expect(await admitValue(avroGate, framed(1, 2))).toBe('000000000102')
-    for (const records of [[], jsonRecords, 'unreadable'] as const)
-      expect(await admitValue(await openGate({ url, records }), '{}')).toBe(toHex('{}'))
+    expect(await admitValue(await openGate({ url, records: jsonRecords }), '{}')).toBe(toHex('{}'))
+    for (const records of [[], 'unreadable'] as const) {
+      expect(await admitValue(await openGate({ url, records }), '{}')).toBe(status === 403 ? 'format-guess' : toHex('{}'))
+      expect(await admitValue(await openGate({ url, records }, { audience: 'test' }), '{}')).toBe(toHex('{}'))
+    }
+  })
+
+  it('rejects schema ids among plain JSON, except from a test or among dead letters', async () => {
+    const { url } = await mockRegistry([{ ...ownSubject, subject: 'orders-value' }])
+    const admitAvro = async (target: Target, options?: Partial<GateOptions>) =>
+      admitValue(await openGate(target, options), framed(1, 2))
+    expect([await admitAvro({ url, records: jsonRecords }), await admitAvro({ records: jsonRecords })]).toEqual([
+      'poison',
+      'poison',
+    ])
+    const headers = ['original-topic', 'exception-message'].map(name => ({
+      name: `kafka_dlt-${name}`,
+      value: Buffer.from('orders'),
+    }))
+    for (const records of [[], [...jsonRecords, ...avroRecords, ...avroRecords], jsonRecords.map(it => ({ ...it, headers }))])
+      expect(await admitAvro({ url, records: records as typeof jsonRecords })).toBe('000000000102')
+    expect(await admitAvro({ url, records: jsonRecords }, { audience: 'test' })).toBe('000000000102')
   })
 
   it('rejects text among schema ids if the connection has no registry', async () => {
