@@ -14,7 +14,12 @@ import type { CommandIo } from './shell/io.ts'
 const unreachableCodes = new Set(['CONNECTION_FAILED', 'NOT_KAFKA', 'TIMED_OUT', 'REQUEST_TIMED_OUT'])
 
 /** Prints the error to standard error, and returns the exit status. */
-export function reportCommandError(name: string, command: Command, error: unknown, io: CommandIo): number {
+export function reportCommandError(
+  name: string,
+  command: Pick<Command, 'errorPrefix' | 'errorStatus' | 'usageStatus'>,
+  error: unknown,
+  io: CommandIo,
+): number {
   const { errorPrefix: prefix = '', errorStatus = 1, usageStatus = 1 } = command
   // The reader of the output has had enough, as with `| head`.
   if (error instanceof OutputClosed) return 0

@@ -12,7 +12,7 @@ export function trackCoverage(processIo: CommandIo) {
   const routineNotes = new Set<string>()
   const printedLines: string[] = []
   const printError: CommandIo['printError'] = line => {
-    if (printedLines.length < rememberedLinesMax) printedLines.push(line)
+    if (printedLines.length < rememberedLinesMax) printedLines.push(withoutControls(line))
     processIo.printError(line)
   }
   return {

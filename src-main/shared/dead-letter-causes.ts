@@ -60,7 +60,7 @@ export const skipReasons: Readonly<Record<LeftOut, string>> = {
   rejected: 'rejected by the write check',
   superseded: 'the topic is compacted, and has a newer value for the key',
   'letter-gone': 'no longer in this topic',
-  'original-gone': 'there is no payload, and the original no longer exists',
+  'original-gone': 'there is no payload, and the original was not found',
   'no-origin': 'the original topic is unknown',
   'no-topic': 'the original topic does not exist',
   'no-partition': 'the original partition does not exist',

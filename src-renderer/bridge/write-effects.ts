@@ -16,7 +16,7 @@ const relatedWrites: { readonly [Name in CallName | Area]?: readonly string[] } 
   'changes.': [],
   'deadLetters.': [],
   'deadLetters.plan': ['deadLetters.send'],
-  'deadLetters.sent': ['deadLetters.send'],
+  'deadLetters.sent': ['deadLetters.send', 'deadLetters.close'],
   'groups.planReset': ['groups.'],
   'labs.': [],
   'masking.': ['masking.'],

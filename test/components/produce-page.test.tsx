@@ -22,6 +22,7 @@ import { filterState, TabScopeContext, useTabStates } from '../../src-renderer/t
 import { emptyProduceForm } from '../../src-renderer/features/produce/produce-form.ts'
 
 const route = { kind: 'produce', connection: 'local', topic: 'orders' } as const
+const original = { connection: 'local', topic: 'orders', partition: 0, offset: 7 }
 const readActiveId = () => useTabs.getState().activeId ?? ''
 const readSavedState = () => JSON.stringify(filterState(useTabStates.getState()[readActiveId()], entry => entry.isSaved))
 const expectValue = (text: string) => waitFor(() => expect(readField('Value')).toBe(text))
@@ -41,6 +42,7 @@ function ActivePage() {
 async function renderPage(responses: Responses = {}) {
   openInNewTab(route)
   const rendered = await renderComponent(<ActivePage />, {
+    'deadLetters.findOpen': [],
     'drafts.read': null,
     'drafts.write': null,
     'saved.watch': [],
@@ -277,7 +279,7 @@ it('opens a record to resend without replacing typed work, and saves it only onc
   const { user } = await renderPage()
   const firstId = readActiveId()
   const resend = (text: string) =>
-    act(() => openInProduce('local', 'orders', { partition: 0, key: null, value: { encoding: 'text', text }, headers: [] }))
+    act(() => openInProduce(original, { partition: 0, key: null, value: { encoding: 'text', text }, headers: [] }))
   resend('private')
   await expectValue('private')
   expect(readSavedState()).not.toContain('private')
@@ -292,7 +294,7 @@ it('opens a record to resend without replacing typed work, and saves it only onc
 
 it('resends to another topic with the edits, but not to the original partition', async () => {
   const { bridge, user } = await renderPage()
-  act(() => openInProduce('local', 'orders', { partition: 2, key: { encoding: 'text', text: 'k' }, value: null, headers: [] }))
+  act(() => openInProduce(original, { partition: 2, key: { encoding: 'text', text: 'k' }, value: null, headers: [] }))
   await press(user, 'Add header')
   await fill(user, 'Header 1 name', 'edited')
   await press(user, 'Resend to orders')
@@ -307,6 +309,27 @@ it('resends to another topic with the edits, but not to the original partition',
   expect(useTabs.getState().tabs).toHaveLength(1)
 })
 
+it('says that the dead letter of a resent record is open, and closes it once the record is sent', async () => {
+  const open = [{ topic: 'orders.DLT', partition: 0, offset: 3, id: '0:3:00000000' }]
+  const { bridge, user } = await renderPage({
+    'deadLetters.findOpen': () => [...open],
+    'deadLetters.close': () => {
+      open.pop()
+      return null
+    },
+  })
+  act(() => openInProduce(original, { partition: 0, key: null, value: { encoding: 'text', text: 'corrected' }, headers: [] }))
+  await screen.findByText(/dead letter is still open: orders.DLT-0 @ 3/)
+  expect(isDisabled('Close dead letter')).toBe(true)
+  await press(user, 'Send record')
+  await waitFor(() => expect(isDisabled('Close dead letter')).toBe(false))
+  await press(user, 'Close dead letter')
+  await waitFor(() => expect(screen.queryByText(/still open/)).toBeNull())
+  expect(bridge.inputs('deadLetters.close')).toMatchObject([
+    { topic: 'orders.DLT', letter: '0:3:00000000', resent: { offset: 41 } },
+  ])
+})
+
 it('restores the draft of an earlier release', async () => {
   await renderPage({
     'drafts.read': JSON.stringify({ ...emptyProduceForm, value: { ...emptyProduceForm.value, text: 'stored' } }),
@@ -314,9 +337,7 @@ it('restores the draft of an earlier release', async () => {
   await expectValue('stored')
 
   // Neither that draft nor another record may pass for the record to resend.
-  act(() =>
-    openInProduce('local', 'orders', { partition: 0, key: null, value: { encoding: 'text', text: 'chosen' }, headers: [] }),
-  )
+  act(() => openInProduce(original, { partition: 0, key: null, value: { encoding: 'text', text: 'chosen' }, headers: [] }))
   await expectValue('chosen')
   act(() => duplicateTab(readActiveId()))
   await expectValue('chosen')
@@ -346,7 +367,7 @@ it('leaves out the trace headers of a resent record with one click', async () =>
   const { bridge, user } = await renderPage()
   const value = { encoding: 'text', text: 'v' } as const
   const headers = ['traceparent', 'tenant', 'X-B3-TraceId'].map(name => ({ name, value }))
-  act(() => openInProduce('local', 'orders', { partition: null, key: null, value, headers }))
+  act(() => openInProduce(original, { partition: null, key: null, value, headers }))
   await user.click(await screen.findByRole('button', { name: 'Remove trace headers' }))
   expect(screen.queryByText('Remove trace headers')).toBeNull()
   await press(user, 'Send record')

@@ -349,6 +349,15 @@ describe('a review', () => {
     await expect(bench.call('topics.create', { connection: id, topic: 'denied', partitions: 1 })).rejects.toThrow('is read-only')
   })
 
+  it('of a connection names the TLS, login and Kafka Connect that it drops', async () => {
+    const { id } = await addConnection('secured')
+    const security = { protocol: 'sasl-tls', mechanism: 'PLAIN', username: 'zoe' } as const
+    await bench.call('connections.update', { connection: id, security, connect: { url: 'http://127.0.0.1:1' } })
+    const effects = await describeEffects({ kind: 'connections.update', patch: { security: null, connect: null } }, id)
+    for (const loss of ['TLS will be turned off', 'SASL login will be removed', 'Connect address'])
+      expect(effects).toContain(loss)
+  })
+
   it('of anything but an offset reset is not open to an agent', async () => {
     const change: Change = { kind: 'connections.update', patch: { readOnly: false } }
     await expect(bench.callAsMcp('changes.plan', { connection, change })).rejects.toThrow('only the UI')

@@ -57,7 +57,7 @@ else
 
     it.each(lines.map(line => [line.text, line] as const))('%s', async (_, line: CommandLine) => {
       if (line.text.startsWith('@')) return scene.act(line)
-      const ours = masked(await runCaughtUp(scene.argumentsOf(line), line.input))
+      const ours = masked(await runCaughtUp(scene.argumentsOf(line), line.input, { isKafkaScript: true }))
       const theirs = answers[line.key]
       if (theirs === undefined) throw new Error('not recorded: run with RECORD_KAFKA_COMMANDS=1')
       const [own, wanted] = compared(ours, theirs, line)
@@ -98,6 +98,7 @@ if (!records)
     await expect.poll(lag).toMatchObject([{ lag: 0 }])
     await member.kill()
 
+    expect((await run('consumer-groups', '--group counter --all-topics --reset-offsets --to-earliest --execute')).status).toBe(1)
     const reset = (more: string) => run('streams-application-reset', `--application-id counter --input-topics clicks${more}`)
     expect(await reset('')).toMatchObject({ status: 1, stderr: expect.stringContaining("'counter' is still active") })
     expect(await reset(' --force')).toMatchObject({ status: 0, stderr: '' })

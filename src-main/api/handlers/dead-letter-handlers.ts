@@ -27,7 +27,14 @@ export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetter
     return acquireSlot()
   }
   return {
-    ...forwardToSharedWorker(['deadLetters.probe', 'deadLetters.detail', 'deadLetters.headers', 'deadLetters.setHeaders']),
+    ...forwardToSharedWorker([
+      'deadLetters.probe',
+      'deadLetters.detail',
+      'deadLetters.headers',
+      'deadLetters.setHeaders',
+      'deadLetters.findOpen',
+      'deadLetters.close',
+    ]),
     async *'deadLetters.read'(request, { signal }) {
       const releaseSlot = acquireSlot()
       try {

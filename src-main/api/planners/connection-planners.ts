@@ -42,6 +42,7 @@ export const connectionPlanners = {
       const effects = [harmlessEffect('This changes only the connection, and nothing in its cluster.')]
       if (isChangedElsewhere(field))
         effects.push(warningEffect(`${labels[field]} has been changed elsewhere since you opened it. Saving overwrites that.`))
+      effects.push(...listLosses(field, view, next).map(text => warningEffect(text)))
       if (field === 'readOnly' && losesPermission)
         effects.push(warningEffect('The new address may lead to another cluster, so the connection becomes read-only.'))
       if (field === 'readOnly' && edits.readOnly === false)
@@ -94,6 +95,20 @@ export const connectionPlanners = {
     }
   },
 } satisfies Partial<Planners>
+
+/** Names what an edit takes away, which the placeholders of nested settings do not show. */
+function listLosses(field: Field, before: ConnectionView, after: ConnectionView): string[] {
+  if (field === 'connect') return before.connect && !after.connect ? ['The Kafka Connect address will be removed.'] : []
+  // A client file supplies its own security settings.
+  if (field !== 'security' || after.clientFile) return []
+  const drops = (layer: 'tls' | 'sasl') => before.security?.protocol.includes(layer) && !after.security?.protocol.includes(layer)
+  const dropsCertificate = before.security?.certificatePem && !after.security?.certificatePem
+  return [
+    ...(drops('tls') ? ['TLS will be turned off, so the connection will not be encrypted.'] : []),
+    ...(drops('sasl') ? ['The SASL login will be removed.'] : []),
+    ...(dropsCertificate ? ['The login with a client certificate will be removed.'] : []),
+  ]
+}
 
 const isSame = (one: unknown, other: unknown): boolean => isDeepStrictEqual(withoutNulls([one]), withoutNulls([other]))
 

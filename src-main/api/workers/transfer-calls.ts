@@ -10,6 +10,7 @@ import type { ExportProgress } from '../../contract/views/transfer.ts'
 import { describeWriteSide } from './write-checks.ts'
 import type { DeadLetterReader } from '../../transfer/dead-letters/dead-letter-records.ts'
 import { findCustomHeadersProblem, openCustomHeaders, saveCustomHeaders } from '../../settings/dead-letter-headers.ts'
+import { findOpenDeadLetters } from '../../transfer/dead-letters/explain-dead-letter.ts'
 import { openJournal } from '../../transfer/dead-letters/open-journal.ts'
 import {
   assertHeadersExist,
@@ -116,6 +117,29 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
       const reader = await openReader(context, request, signal)
       const journal = await openJournal(findFolder(request), reader)
       return journal.entries()
+    },
+    async 'deadLetters.findOpen'(request, { signal }) {
+      const { client } = await sources.open(request.connection)
+      const journalFolder = findFolder(request)
+      return await findOpenDeadLetters(request, {
+        client,
+        signal,
+        journalFolder,
+        findCustomHeaders: openCustomHeaders(journalFolder),
+      })
+    },
+    async 'deadLetters.close'(request, { signal }) {
+      const reader = await openReader(context, request, signal)
+      const { topic: to, ...witness } = request.resent
+      const lock = await lockJournal(findFolder(request), reader)
+      try {
+        const journal = new ReplayJournal(await journalPath(findFolder(request), reader))
+        const atMs = reader.client.env.clock.nowMs()
+        journal.add({ state: 'sent', atMs, to, letters: [request.letter], ...(witness.offset >= 0 && { witness }) })
+        return null
+      } finally {
+        lock.release()
+      }
     },
     'deadLetters.read': (request, { signal }) =>
       runWithOwnClient(context, request.connection, ({ client, schemas }) => {

@@ -1,4 +1,4 @@
-import { withoutNonAsciiControls } from '../../shared/text/shell-text.ts'
+import { withoutControlsInLines } from '../../shared/text/shell-text.ts'
 
 /** Exits after this time even if shutdown hangs. It is just below the 5 s that a shutdown is allowed to take. */
 const forceExitAfterMs = 4_700
@@ -63,7 +63,7 @@ export const onComplaint = (listener: (line: string) => void): void => void list
 
 /** Prints a line to stderr. */
 export function printError(line: string): void {
-  process.stderr.write(`brokerbench: ${withoutNonAsciiControls(line)}\n`)
+  process.stderr.write(`brokerbench: ${withoutControlsInLines(line)}\n`)
   for (const listener of listeners) listener(line)
 }
 

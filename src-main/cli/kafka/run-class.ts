@@ -1,4 +1,5 @@
 import { defineCommand } from '../shell/command.ts'
+import type { CommandIo } from '../shell/io.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import { runCommand } from '../run-command.ts'
 
@@ -69,6 +70,6 @@ export const runClass = defineCommand({
       throw new CommandFailure(
         `${className} is a Java class without an equivalent command. Supported classes: ${Object.keys(commandsByClass).join(', ')}`,
       )
-    return runCommand([name, ...classArguments], io)
+    return runCommand([name, ...classArguments], Object.create(io, { isKafkaScript: { value: true } }) as CommandIo)
   },
 })

@@ -61,7 +61,7 @@ export const replayDeadLetters = tool({
     warnings: z.array(z.string()),
     causes: z.array(z.looseObject({ id: z.string(), records: z.number(), replayed: z.number() })),
   },
-  effect: 'adds',
+  effect: 'replaces',
   async run(given, cluster, onNote) {
     const { topic, causes = [], partition, offsets = [], all = false, execute, headers } = given
     const { filter } = parseSelection({ query: given.query }, { onNote })

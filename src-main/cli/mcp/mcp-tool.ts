@@ -13,7 +13,7 @@ export interface Tool {
   readonly input: Fields
   /** The main fields of the result. The server makes them optional, allows others, and adds those of links and cursors. */
   readonly output: Fields
-  /** `adds` leaves existing data unchanged, and `replaces` changes or removes it. */
+  /** `adds` leaves existing data unchanged, and `replaces` may change or remove it, as any record can in a compacted topic. */
   readonly effect: 'reads' | 'adds' | 'replaces'
   run(given: Record<string, unknown>, cluster: ClusterApi): Promise<ToolResult>
 }

@@ -66,7 +66,7 @@ const produce = tool({
     wouldWrite: z.looseObject({ count: z.number() }),
     warnings: z.array(z.string()),
   },
-  effect: 'adds',
+  effect: 'replaces',
   async run(given, cluster) {
     const { topic, generate: count, partition = null, partitioner = 'auto' } = given
     if ([given.value, given.valueBase64, count].filter(it => it !== undefined).length !== 1)

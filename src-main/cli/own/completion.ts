@@ -6,17 +6,43 @@ import { defineCommand, type CommandContext, withAllTopics } from '../shell/comm
 import { allCommandNames, commandNames } from '../commands.ts'
 import { readConnectionVariable } from '../connection/connection-variable.ts'
 import { describeCommand } from '../help.ts'
+import { joinLines } from '../shell/escaped-io.ts'
 import { UsageFailure } from '../shell/failure.ts'
 
 const candidatesCommand = 'brokerbench completion candidates'
 
 /** The completion script for each shell. Each calls back into the CLI for suggestions. */
 const scripts: Readonly<Record<string, string>> = {
-  bash: `_brokerbench() {
-  local word words=("\${COMP_WORDS[@]:1:COMP_CWORD}") quotes="[\\\\\\\\\\"']"
+  bash: `_brokerbench_quote() {
+  local i char rest=$word
+  word=
+  for ((i = 0; i < \${#rest}; i++)); do
+    char=\${rest:i:1}
+    case $quote$char in
+      \\"[\\\\\\"\\$\\\`]) word+=\\\\$char ;;
+      \\"\\! | \\'\\') word+=$quote\\\\$char$quote ;;
+      *) word+=$char ;;
+    esac
+  done
+  # Readline takes a quote at either end for the opening or closing one.
+  [[ $word == "$quote"* ]] && word=$quote$word
+  [[ $word == *"$quote" ]] && word+=$quote
+}
+_brokerbench() {
+  local word words=("\${COMP_WORDS[@]:1:COMP_CWORD}") quotes="[\\\\\\\\\\"']" typed=\${COMP_WORDS[COMP_CWORD]}
+  # Finds the quote that is still open. Readline replaces only what follows it.
+  local closed="^([^\\\\\\\\\\"']|\\\\\\\\.|\\"([^\\\\\\\\\\"]|\\\\\\\\.)*\\"|'[^']*')*"
+  [[ $typed =~ $closed ]]
+  local head=\${BASH_REMATCH[0]}
+  local quote=\${typed:\${#head}:1}
   COMPREPLY=()
   while IFS= read -r word; do
-    [[ \${COMP_WORDS[COMP_CWORD]} == [\\"\\']* ]] || printf -v word %q "$word"
+    if [[ $quote == [\\"\\'] ]]; then
+      word=\${word#"\${head//$quotes/}"}
+      _brokerbench_quote
+    else
+      printf -v word %q "$word"
+    fi
     COMPREPLY+=("$word")
   done < <(${candidatesCommand} "\${words[@]//$quotes/}" 2>/dev/null)
 }
@@ -44,7 +70,8 @@ export const completion = defineCommand({
     const [firstArgument = '', ...typedWords] = context.words
     if (firstArgument === 'candidates') {
       const candidates = await listCandidates(rejoinSplitWords(typedWords), context)
-      return context.io.write(candidates.map(it => `${it}\n`).join(''))
+      // With its control characters escaped, a name would be that of something else.
+      return context.io.write(joinLines(candidates.filter(it => withoutControls(it) === it)))
     }
     const shell = firstArgument
     const script = Object.hasOwn(scripts, shell) ? scripts[shell] : undefined
@@ -120,7 +147,7 @@ async function fetchSubjects(words: readonly string[], context: CommandContext<{
   const given = { 'bootstrap-server': bootstrap, connection: saved, 'command-config': configFile, registry }
   const { openRegistryApi } = await import('../connection/command-api.ts')
   const list = await (await openRegistryApi({ ...context, given })).call('registry.list', {})
-  return list?.subjects.map(it => withoutControls(it.subject)) ?? []
+  return list?.subjects.map(it => it.subject) ?? []
 }
 
 /** Reads the connection options from a command line that is still being typed, and that the usual parser would therefore reject. */

@@ -4,7 +4,7 @@ import type { FaultView } from '../../contract/views/faults.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import { CommandCluster, requireHost } from '../connection/command-cluster.ts'
 import { connectToApp } from '../connection/running-cluster.ts'
-import { withoutControls } from '../../shared/text/shell-text.ts'
+import { joinLines } from '../shell/escaped-io.ts'
 import { defineCommand } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { inGroup, flag, text, typedInteger } from '../shell/options.ts'
@@ -74,12 +74,12 @@ export const faults = defineCommand({
     const host = await requireHost(await CommandCluster.find(context), 'faults')
     const cluster = connectToApp(host)
     const print = (jsonValue: unknown, textLines: readonly string[]) =>
-      io.write((givenOptions.json ? [JSON.stringify(jsonValue)] : textLines).map(line => `${withoutControls(line)}\n`).join(''))
+      io.write(joinLines(givenOptions.json ? [JSON.stringify(jsonValue)] : textLines))
     const { connection } = host
     switch (action) {
       case 'add': {
         const addedFault = await cluster.call('faults.add', { connection, fault: givenFaultOptions })
-        if (addedFault.warning !== undefined) io.printError(`Warning: ${withoutControls(addedFault.warning)}`)
+        if (addedFault.warning !== undefined) io.printError(`Warning: ${addedFault.warning}`)
         return await print(addedFault, [formatFault(addedFault)])
       }
       case 'list': {

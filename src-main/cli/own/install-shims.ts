@@ -105,18 +105,21 @@ export function absentShimsOf(name: string, program: readonly string[], batchLoc
   return listShellFileNames(name).map(file => ({ file, content: buildShellScript(name, program, buildDelegationScript(file)) }))
 }
 
+/** `consumer-groups` has Kafka's exit status only if it is started as Kafka's script does it. */
+const toShimCommand = (name: string): string => (name === 'consumer-groups' ? 'run-class ConsumerGroupCommand' : name)
+
 const toBatchFileName = (name: string): string => `${toScriptName(name)}.bat`
 const listShellFileNames = (name: string): string[] => [`${toScriptName(name)}.sh`, toScriptName(name)]
 
 function buildBatchFile(name: string, program: readonly string[], batchLocation: BatchLocation): string {
   const quotedProgram = program.map(part => `"${toBatchPath(part, batchLocation)}"`).join(' ')
-  return `@rem ${shimMarker}\r\n@setlocal DisableDelayedExpansion\r\n@${quotedProgram} ${name} %*\r\n`
+  return `@rem ${shimMarker}\r\n@setlocal DisableDelayedExpansion\r\n@${quotedProgram} ${toShimCommand(name)} %*\r\n`
 }
 
 /** `preamble` is shell code that runs before Brokerbench is started. */
 function buildShellScript(name: string, program: readonly string[], preamble = ''): string {
   const quotedProgram = program.map(shellQuoted).join(' ')
-  return `#!/bin/sh\n# ${shimMarker}\n${preamble}exec ${quotedProgram} ${name} "$@"\n`
+  return `#!/bin/sh\n# ${shimMarker}\n${preamble}exec ${quotedProgram} ${toShimCommand(name)} "$@"\n`
 }
 
 /**

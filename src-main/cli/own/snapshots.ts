@@ -4,7 +4,7 @@ import { formatAgo, formatBytes, plural } from '../../shared/text/numbers.ts'
 import type { ChangesSince, ListedSnapshot, RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
 import { type ClusterContext, CommandCluster, requireHost } from '../connection/command-cluster.ts'
 import { connectToApp } from '../connection/running-cluster.ts'
-import { withoutControls } from '../../shared/text/shell-text.ts'
+import { joinLines } from '../shell/escaped-io.ts'
 import { defineCommand } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag } from '../shell/options.ts'
@@ -33,7 +33,7 @@ export const snapshots = defineCommand({
     const result = await runAction(context, request)
     if (request.action === 'restore') for (const note of (result as RestoredSnapshot).notes ?? []) io.printError(`Note: ${note}`)
     const lines = given.json ? [JSON.stringify(result ?? null)] : formatResult(request, result)
-    return await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    return await io.write(joinLines(lines))
   },
 })
 

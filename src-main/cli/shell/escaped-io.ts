@@ -1,13 +1,19 @@
-import { withoutNonAsciiControls } from '../../shared/text/shell-text.ts'
+import { withoutControls, withoutControlsInLines, withoutNonAsciiControls } from '../../shared/text/shell-text.ts'
 import type { CommandIo } from './io.ts'
 
-/** Applies `withoutNonAsciiControls` to all output. Each write must be UTF-8 that ends with a whole character. */
+/**
+ * Escapes the control characters in all output of a command. A string keeps only its line feeds and tabs, and an error line not even
+ * those. Bytes are data, and keep all ASCII controls. They must be UTF-8 that ends with a whole character.
+ */
 export function escapeOutput(io: CommandIo): CommandIo {
-  const write: CommandIo['write'] = data => io.write(typeof data === 'string' ? withoutNonAsciiControls(data) : escapeBytes(data))
-  const printError: CommandIo['printError'] = line => io.printError(withoutNonAsciiControls(line))
+  const write: CommandIo['write'] = data => io.write(typeof data === 'string' ? withoutControlsInLines(data) : escapeBytes(data))
+  const printError: CommandIo['printError'] = line => io.printError(withoutControls(line))
   // Spreading `io` would run its `signal` getter, which installs signal handlers.
   return Object.create(io, { write: { value: write }, printError: { value: printError } }) as CommandIo
 }
+
+/** Joins lines for standard output. Once they are joined, a line feed in a name could not be told from the end of a line. */
+export const joinLines = (lines: readonly string[]): string => lines.map(line => `${withoutControls(line)}\n`).join('')
 
 function escapeBytes(bytes: Uint8Array): Uint8Array | string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -31,6 +31,8 @@ export interface CommandIo {
   environment(name: string): string | undefined
   /** The directory that `--data` names, which replaces the app's data directory. */
   readonly dataDirectory?: string
+  /** The command was started through one of Kafka's scripts, whose callers expect Kafka's exit status. */
+  readonly isKafkaScript?: boolean
   /** The command line that starts the CLI, for generated scripts. */
   readonly program: readonly string[]
   /** Turns this process into a broker, with `args` as its command line. Never returns. */

@@ -10,6 +10,7 @@ import type {
   ReplayedRecords,
   TopicHeaders,
 } from '../views/dead-letters.ts'
+import type { PartitionPosition } from '../views/findings.ts'
 import { call, offset, onTopic, partition, stream, topicName } from './common.ts'
 import { decoder } from './reading.ts'
 import { produceOneInput } from './records.ts'
@@ -79,6 +80,12 @@ const replayRequest = selectedRecords
   })
   .refine(({ edited, letters }) => edited === null || letters.length === 1, 'only one record can be edited at a time')
 
+const closeRequest = onTopic.extend({
+  letter: deadLetterId,
+  /** The record that replaces the replay. Its offset is -1 with acks=0. */
+  resent: z.object({ topic: topicName, partition, offset: z.number().int().min(-1), timestampMs: z.number() }),
+})
+
 export const deadLettersCalls = {
   /** Samples the last few records of a few partitions to see whether they are dead-letter records (`letters`) or not (`others`). */
   'deadLetters.probe': call<'letters' | 'others' | 'empty'>()(onTopic, { writes: false }),
@@ -95,6 +102,15 @@ export const deadLettersCalls = {
   }),
   /** The replay journal of this topic, with each record listed once. */
   'deadLetters.sent': call<readonly ReplayedRecords[]>()(onTopic, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
+  /** The dead-letter records of this original that are not known to have been replayed. */
+  'deadLetters.findOpen': call<readonly (PartitionPosition & { readonly id: string })[]>()(
+    onTopic.extend({ partition, offset }),
+    {
+      writes: false,
+    },
+  ),
+  /** Marks a dead-letter record as replayed in the journal, because the user has resent its original. */
+  'deadLetters.close': call<null>()(closeRequest, { writes: false }),
   /** A dry run of `deadLetters.send`. Records that it finds in their target topic are marked as replayed. */
   'deadLetters.plan': call<ReplayPlan>()(selectedRecords, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** Replays the records. Ends after the last one, or when it is cancelled. */

@@ -73,6 +73,8 @@ export interface DeadLetterRow {
   readonly atMs: number
   /** The id of its `DeadLetterCause`. */
   readonly cause: string
+  /** The id that earlier releases gave that cause, if it was another. */
+  readonly formerCause?: string
   readonly origin: DeadLetterOrigin
   /** The key and value, truncated. */
   readonly key: string | null

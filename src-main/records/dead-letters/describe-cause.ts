@@ -1,7 +1,7 @@
 // Reduces a dead-letter record to its cause, by which the UI groups the records: the root exception with its normalized message, the
 // original topic and the consumer. For example, "Order 4711 not found" and "Order 815 not found" both become "Order … not found".
 import type { DeadLetterCause } from '../../contract/views/dead-letters.ts'
-import { rootCause } from '../../shared/text/stack-trace.ts'
+import { isPythonTraceback, rootCause } from '../../shared/text/stack-trace.ts'
 import type { DeadLetter } from './error-headers.ts'
 
 const causeCharsMax = 300
@@ -17,6 +17,13 @@ export function describeCause(deadLetter: DeadLetter): Omit<DeadLetterCause, 'id
     topic: origin.topic,
     reader,
   }
+}
+
+/** Up to 0.8.0, the cause of a Python traceback was its first line. Scripts may still select records by that cause's id. */
+export function describeFormerCause(deadLetter: DeadLetter): Omit<DeadLetterCause, 'id'> | undefined {
+  const { trace, message } = deadLetter
+  if (trace === null || !isPythonTraceback(trace)) return undefined
+  return describeCause({ ...deadLetter, trace: null, message: message || trace.trim() })
 }
 
 /** Describes the failure of one record in a line, with its numbers and ids. */

@@ -9,10 +9,15 @@ const nonAsciiRanges = String.raw`\u0080-\u009F\u2028-\u202E\u2066-\u2069`
 const nonAsciiControls = new RegExp(`[${nonAsciiRanges}]`, 'g')
 const controls = new RegExp(String.raw`[\u0000-\u001F\u007F${nonAsciiRanges}]`, 'g')
 
+const controlsWithinLines = new RegExp(String.raw`[\u0000-\u0008\u000B-\u001F\u007F${nonAsciiRanges}]`, 'g')
+
 const toEscape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
 /** Escapes control characters, so that what clients have written cannot move the terminal's cursor, start a new line or reorder one. */
 export const withoutControls = (text: string): string => text.replace(controls, toEscape)
+
+/** Like `withoutControls`, for a text whose line feeds and tabs are its own layout. */
+export const withoutControlsInLines = (text: string): string => text.replace(controlsWithinLines, toEscape)
 
 /** False only if `withoutControls` would not change this UTF-8. */
 export function mayHaveControls(bytes: Uint8Array): boolean {

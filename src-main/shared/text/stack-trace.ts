@@ -1,4 +1,4 @@
-/** One exception of a Java stack trace. */
+/** One exception of a Java stack trace or a Python traceback. */
 export interface TraceCause {
   /** Empty if the text does not start with a class name. */
   readonly exception: string
@@ -24,19 +24,52 @@ function parseException(text: string): Omit<TraceCause, 'frames'> & { readonly f
   return { exception, message: head.slice(classPrefix.length), framesText: framesStart < 0 ? '' : text.slice(framesStart) }
 }
 
+function findJavaRootCause(trace: string): Omit<TraceCause, 'frames'> {
+  const at = trace.lastIndexOf(causedBy)
+  return parseException(at < 0 ? trace : trace.slice(at + causedBy.length))
+}
+
+const tracebackStartPattern = /(?:Exception Group )?Traceback \(most recent call last\):\r?\n/
+/** The lines that Python prints between chained exceptions, and the frame that it draws around an exception group. */
+const tracebackDecorationPattern =
+  /^(?:During handling of the above exception.*|The above exception was the direct cause.*| +\+-.*| +[|+] )/gm
+/** Unlike Java's, the name of a built-in exception has no package. */
+const pythonClassPattern = /^([A-Za-z_][\w.<>]{0,300})(?::\s|$)/
+
+export const isPythonTraceback = (trace: string): boolean =>
+  tracebackStartPattern.test(trace) && findJavaRootCause(trace).exception === ''
+
+/** Python prints the innermost exception first, and each one below its indented frames. A group precedes the exceptions in it. */
+function parseTraceback(trace: string): TraceCause[] {
+  const [preamble = '', ...sections] = trace.replace(tracebackDecorationPattern, '').split(tracebackStartPattern)
+  const causes = sections.toReversed().map((section): TraceCause => {
+    const headStart = section.search(/^\S/m)
+    const framesEnd = headStart < 0 ? section.length : headStart
+    const head = section.slice(framesEnd).trim()
+    const [classPrefix = '', exception = ''] = pythonClassPattern.exec(head) ?? []
+    return { exception, message: head.slice(classPrefix.length), frames: splitFrames(section.slice(0, framesEnd)) }
+  })
+  const isGroup = ({ exception }: TraceCause) => exception.endsWith('ExceptionGroup')
+  const logMessage = preamble.trim() === '' ? [] : [{ exception: '', message: preamble.trim(), frames: [] }]
+  return [...logMessage, ...causes.filter(isGroup), ...causes.filter(it => !isGroup(it))]
+}
+
+const splitFrames = (text: string): string[] => text.split('\n').flatMap(line => line.trim() || [])
+
 /** The innermost exception. */
 export function rootCause(trace: string): Omit<TraceCause, 'frames'> {
-  const at = trace.lastIndexOf(causedBy)
-  const { exception, message } = parseException(at < 0 ? trace : trace.slice(at + causedBy.length))
+  const { exception, message } = (isPythonTraceback(trace) ? parseTraceback(trace).at(-1) : undefined) ?? findJavaRootCause(trace)
   return { exception, message }
 }
 
 /** From the outermost exception to the innermost. */
-export const parseStackTrace = (trace: string): TraceCause[] =>
-  trace.split(causedBy).map(text => {
+export function parseStackTrace(trace: string): TraceCause[] {
+  if (isPythonTraceback(trace)) return parseTraceback(trace)
+  return trace.split(causedBy).map(text => {
     const { framesText, ...head } = parseException(text)
-    return { ...head, frames: framesText.split('\n').flatMap(line => line.trim() || []) }
+    return { ...head, frames: splitFrames(framesText) }
   })
+}
 
 /** Strips the package from a class name. */
 export const simpleClassName = (name: string): string => name.slice(name.lastIndexOf('.') + 1)

@@ -8,7 +8,7 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { deadLetterId } from '../../records/dead-letters/summarize-dead-letter.ts'
 import type { DeadLetterReader } from './dead-letter-records.ts'
-import { describeCause } from '../../records/dead-letters/describe-cause.ts'
+import { describeCause, describeFormerCause } from '../../records/dead-letters/describe-cause.ts'
 import { type DeadLetter, parseDeadLetter, parseReplayHeader, unknownFailure } from '../../records/dead-letters/error-headers.ts'
 import { ShareGroupReplayFinder } from './share-group-replays.ts'
 
@@ -21,6 +21,10 @@ interface CollectorOptions extends DeadLetterReader {
 
 const causesMax = 200
 const causeIdChars = 12
+
+const hashCause = (cause: Omit<DeadLetterCause, 'id'>): string =>
+  createHash('sha256').update(JSON.stringify(cause)).digest('hex').slice(0, causeIdChars)
+
 /** `reader` is the consumer group or connector that failed. */
 const noCauseDetails = { exception: '', message: '', topic: null, reader: null }
 const previewChars = 100
@@ -50,6 +54,7 @@ export class DeadLetterCollector {
     const value = record.value && decoding.preview('value', record.value, record).text.slice(0, previewChars)
     const id = deadLetterId(partition, record, deadLetter)
     const cause = this.#registerCause(deadLetter)
+    const formerCause = describeFormerCause(deadLetter)
     const replayOf = parseReplayHeader(record.headers)?.id
     if (this.#shareGroupReplays.isCandidate(deadLetter, record))
       this.#shareGroupReplays.addCandidate({ ...deadLetter, id, record })
@@ -59,6 +64,7 @@ export class DeadLetterCollector {
       offset: record.offset,
       atMs: record.timestampMs,
       cause,
+      ...(formerCause && { formerCause: hashCause(formerCause) }),
       origin: deadLetter.origin,
       key,
       value,
@@ -94,7 +100,7 @@ export class DeadLetterCollector {
    */
   #registerCause(deadLetter: DeadLetter): string {
     const cause = describeCause(deadLetter)
-    const hash = createHash('sha256').update(JSON.stringify(cause)).digest('hex').slice(0, causeIdChars)
+    const hash = hashCause(cause)
     if (this.#knownCauseIds.has(hash)) return hash
     // A record without failure headers must not pass for one that has failed.
     if (this.#knownCauseIds.size < causesMax || this.#options.listsAllCauses === true || deadLetter === unknownFailure) {

@@ -3,9 +3,10 @@ import { reasonOf } from '../../base/failures.ts'
 import type { DeadLetterSummary } from '../../contract/views/dead-letters.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
+import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import { findCustomHeadersProblem, type FindCustomHeaders } from '../../settings/dead-letter-headers.ts'
-import { type DeadLetterReader, fetchDeadLetters, isSystemTopic } from './dead-letter-records.ts'
-import type { DeadLetterSearch } from './find-dead-letters.ts'
+import { type DeadLetterReader, fetchDeadLetters, findRecords, isSystemTopic } from './dead-letter-records.ts'
+import { type DeadLetterSearch, findDeadLetters } from './find-dead-letters.ts'
 import { findEarlierReplays, toReplayCandidate } from './find-earlier-replays.ts'
 import { openJournal } from './open-journal.ts'
 import { formatSeekPosition } from '../../shared/seek/seek-target.ts'
@@ -63,6 +64,24 @@ export async function addDeadLetterAccount(
     deadLetter: { ...row.deadLetter, replay },
     headline: keepsHeadline ? { ...headline, rest: `${headline.rest} It is a dead-letter record. ${rest}` } : ownHeadline,
   }
+}
+
+/** Returns the dead-letter records of an original that a replay would still send. */
+export async function findOpenDeadLetters(
+  original: PartitionPosition,
+  sources: Sources,
+): Promise<(PartitionPosition & { readonly id: string })[]> {
+  const { client, signal, findCustomHeaders } = sources
+  const cluster = await fetchAllTopics(client, { signal })
+  const open = []
+  for await (const [, record] of findRecords({ client, signal, topic: original.topic }, [original])) {
+    if (record === undefined) break
+    const origin = { ...original, timestampMs: record.timestampMs }
+    const { copies } = await findDeadLetters(client, cluster, origin, signal, findCustomHeaders)
+    for (const { topic, partition, offset, id } of copies)
+      if ((await findReplay(sources, topic, id)).replay?.state !== 'sent') open.push({ topic, partition, offset, id })
+  }
+  return open
 }
 
 /** Consults the journal and then the origin topic, without changing either. `notes` say why a replay may have been missed. */

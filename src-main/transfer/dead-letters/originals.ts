@@ -4,7 +4,7 @@ import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { PositionInTopic } from '../../records/reading/topic-reader.ts'
 import { type DeadLetterReader, type DeadLetterRecord, findRecords, isSystemTopic } from './dead-letter-records.ts'
-import type { DeadLetter } from '../../records/dead-letters/error-headers.ts'
+import { type DeadLetter, restorePayload } from '../../records/dead-letters/error-headers.ts'
 
 /** The clock skew that is tolerated between two machines. */
 export const toleratedClockSkewMs = 60_000
@@ -49,16 +49,22 @@ export async function* withOriginals<T extends DeadLetterRecord>(
 function isOriginal(candidate: LogRecord, deadLetter: DeadLetterRecord): boolean {
   // If a share group has copied the key and value, it has copied them exactly. Only the bytes count then.
   if (isFromShareGroup(deadLetter) && hasOwnContent(deadLetter)) return hasSameKeyAndValue(candidate, deadLetter.record)
+  // These headers may name another record, which must not be replayed in place of an empty one.
+  if (deadLetter.mayInheritOrigin && !hasOwnContent(deadLetter)) return hasSameKeyAndValue(candidate, deadLetter.record)
   const isOlder = candidate.timestampMs <= deadLetter.record.timestampMs + toleratedClockSkewMs
   return isOlder || (hasOwnContent(deadLetter) && hasSameKeyAndValue(candidate, deadLetter.record))
 }
 
-/** A share group's dead-letter record lacks the original headers, and may lack the key and value too. A replay needs the original. */
 export const isFromShareGroup = ({ writer: framework }: DeadLetter): boolean => framework === 'Share group'
 
-/** Whether the dead-letter record has a copy of the original's key and value. Only a share group may leave both out. */
-export const hasOwnContent = (deadLetter: DeadLetterRecord): boolean =>
-  !isFromShareGroup(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
+/** Whether the dead-letter record has a copy of the original's key and value. Share groups and Kafka Streams may leave both out. */
+export function hasOwnContent(deadLetter: DeadLetterRecord): boolean {
+  const { key, value } = restorePayload(deadLetter, deadLetter.record)
+  return key !== null || value !== null
+}
+
+/** Whether a replay sends the original. A share group's dead-letter record lacks the original's headers, even if it has content. */
+export const needsOriginal = (deadLetter: DeadLetterRecord): boolean => isFromShareGroup(deadLetter) || !hasOwnContent(deadLetter)
 
 export const hasSameKeyAndValue = (one: LogRecord, other: LogRecord): boolean =>
   haveEqualBytes(one.key, other.key) && haveEqualBytes(one.value, other.value)

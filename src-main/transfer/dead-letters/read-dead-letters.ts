@@ -28,7 +28,7 @@ import {
 } from './dead-letter-records.ts'
 import { countOffsets, toReadRange } from '../../records/search/record-selection.ts'
 import { findRootFailure } from '../../records/dead-letters/describe-cause.ts'
-import { findOriginal, hasOwnContent, hasSameKeyAndValue, isFromShareGroup } from './originals.ts'
+import { findOriginal, hasOwnContent, hasSameKeyAndValue, needsOriginal } from './originals.ts'
 import type { PayloadPart } from '../../records/reading/missing-schemas.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 import { CountingFilter } from '../../records/search/filters/counting-filter.ts'
@@ -194,8 +194,7 @@ function chooseReplayedRecord(
   originalStatus: DeadLetterDetail['original'],
 ): DeadLetterDetail['sends'] {
   const hasOriginal = originalStatus === 'same' || originalStatus === 'there'
-  // A share group's dead-letter record lacks the original's headers, and may lack its key and value too.
-  if (isFromShareGroup(deadLetter) && hasOriginal) return 'original'
+  if (needsOriginal(deadLetter) && hasOriginal) return 'original'
   return hasOwnContent(deadLetter) ? 'letter' : null
 }
 

@@ -248,11 +248,12 @@ export class ReplayPlanner {
       if (!isEdited && missing === 'headers') this.withoutHeaders += 1
       const candidate = this.#buildRecord(deadLetter, content, editedContent)
       const isPartitionedByKey = candidate.partition === undefined && candidate.key !== null
+      const record = await gate.admit(candidate)
       yield {
         id: deadLetter.id,
         origin: deadLetter.origin,
         failedValue: content.value,
-        record: await gate.admit(candidate),
+        record: record instanceof Rejection && !isEdited ? withReplayAdvice(record) : record,
         isPartitionedByKey,
       }
     }
@@ -281,6 +282,18 @@ export class ReplayPlanner {
       this.reasonsById.set(id, reason)
     }
   }
+}
+
+/** The write check advises those who write their own records. A replay can change only the target, unless the user edits it in the app. */
+function withReplayAdvice(rejection: Rejection): Rejection {
+  const { code, reason, problem, part, hint = '' } = rejection
+  const withHint = (advice: string) => new Rejection(code, reason, { problem, hint: advice, ...(part && { part }) })
+  if (code === 'missing-key')
+    return withHint('Replay to a topic that is not compacted, or add a key with “Edit and replay” in the app.')
+  if (code === 'schema-rules')
+    return withHint('Replay to another topic, or produce the record with your application’s serializer.')
+  const needsEdit = code === 'foreign-schema-id' || hint.startsWith('Correct the record')
+  return needsEdit ? withHint('Replay to another topic, or correct the record with “Edit and replay” in the app.') : rejection
 }
 
 /** Uses a planner of its own, so that skipped records are not counted twice. */

@@ -1,8 +1,10 @@
 // Lets other pages prefill the Produce page of a topic, for example to edit and resend an existing record.
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { Envelope, ProtobufMessage } from '../../../src-main/contract/envelope.ts'
+import type { PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 import { openWithState } from '../../navigation/open-with-state.ts'
 import { bindField, memoryField } from '../../tab-state/tab-state.ts'
+import type { RecordId } from './compare-pair.ts'
 
 /** A record that the user is composing. */
 export interface ProduceDraft {
@@ -13,6 +15,7 @@ export interface ProduceDraft {
   /** Null sends a tombstone. */
   readonly value: DraftText | null
   readonly headers: readonly { readonly name: string; readonly value: DraftText | null }[]
+  readonly resendOf?: PartitionPosition
 }
 
 /** A key, a value or a header value. `text` represents its exact bytes in the given encoding. */
@@ -45,7 +48,10 @@ export const recordToResendField = memoryField<ProduceDraft | null>('produce.rec
 /** True once the tab's form is known to contain nothing that the user typed. */
 export const isReplaceableField = memoryField('produce.isReplaceable', false)
 
-export const openInProduce = (connection: string, topic: string, draft: ProduceDraft): void =>
-  openWithState({ kind: 'produce', connection, topic }, recordToResendField, draft, scope =>
-    bindField(isReplaceableField, scope).get(),
+export const openInProduce = ({ connection, topic, partition, offset }: RecordId, draft: ProduceDraft): void =>
+  openWithState(
+    { kind: 'produce', connection, topic },
+    recordToResendField,
+    { ...draft, resendOf: { topic, partition, offset } },
+    scope => bindField(isReplaceableField, scope).get(),
   )

@@ -148,7 +148,7 @@ async function copyResult(loadText: () => Promise<string>, label: string): Promi
 /** Opens the Produce page with a copy of this record in its original format. Unedited parts are sent byte for byte. */
 async function editAndResend(record: RecordId, detail: RecordDetail, choices: DecoderChoices): Promise<void> {
   try {
-    openInProduce(record.connection, record.topic, await loadDraft(record, detail, choices))
+    openInProduce(record, await loadDraft(record, detail, choices))
   } catch (error) {
     showFailure(texts.bar.resendFailed, error)
   }

@@ -31,6 +31,8 @@ export interface ProduceForm {
   readonly partition: string
   /** The partition and key of a record that is resent. */
   readonly copiedFrom?: { readonly partition: number; readonly key: PartData } | undefined
+  /** The record that is resent, whatever its partition, key and topic become. */
+  readonly resendOf?: ProduceDraft['resendOf']
   /** Empty for the current time. */
   readonly timestamp: string
   readonly acks: Acks
@@ -88,6 +90,7 @@ export function applyDraft(form: ProduceForm, draft: ProduceDraft): ProduceForm 
     ...form,
     partition: 'auto',
     copiedFrom: draft.partition === null ? undefined : { partition: draft.partition, key: partInput(key) },
+    resendOf: draft.resendOf,
     key,
     value: draftToPart(draft.value),
     headers: draft.headers.map(({ name, value }, index) => ({

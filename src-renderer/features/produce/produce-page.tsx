@@ -14,6 +14,7 @@ import { DeliveryFields } from './fields/delivery-fields.tsx'
 import { PartitionChoice } from './fields/partition-choice.tsx'
 import { TopicChoice } from './fields/topic-choice.tsx'
 import { BulkPanel } from './bulk-panel.tsx'
+import { OpenDeadLetters } from './open-dead-letters.tsx'
 import type { ProduceForm } from './produce-form.ts'
 import { PlaceholderLine } from './placeholder-help.tsx'
 import { RunProgress } from './run-progress.tsx'
@@ -109,6 +110,7 @@ function Composer({
         />
       </ProduceFormHead>
       {mode === 'many' && readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
+      {form.resendOf !== undefined && <OpenDeadLetters connection={connection} original={form.resendOf} sends={sentRecords} />}
       <div className={styles.body}>
         <ProduceRecordFields {...sharedProps} onChange={setForm} fieldProblems={fieldProblems} mismatch={mismatch}>
           <SeparateRecords connection={connection} topic={topic} value={form.value} disabledReason={readOnlyReason} />

@@ -23,6 +23,12 @@ export const texts = {
   sendAnyway: 'Send anyway',
   sendUnencoded: 'Send unencoded',
   startEmpty: 'Start with an empty record',
+  deadLetter: {
+    open: (positions: string) =>
+      `The original’s dead letter is still open: ${positions}. A replay would send the uncorrected record too.`,
+    close: 'Close dead letter',
+    sendFirst: 'Send the corrected record first',
+  },
   messagesBeside: 'Open the topic to the side',
 
   status: {

@@ -25,8 +25,17 @@ it('escapes every C1 and bidi control as JSON would, and nothing else', async ()
   for (const [control] of characters.matchAll(controls))
     for (const json of await print(JSON.stringify(`é\\${control}`)))
       expect([json.includes(control), JSON.parse(json)]).toEqual([false, `é\\${control}`])
-  const others = `${characters.replace(controls, '')}\t😀\n`
+  const others = `${characters.replace(controls, '')}😀`
   expect(await print(others)).toEqual([others, others, others])
+})
+
+it('keeps the layout of a text, and the ASCII controls of data', async () => {
+  const { io, printed } = captureOutput()
+  const text = 'a\t\u001b\r\n'
+  await escapeOutput(io).write(text)
+  await escapeOutput(io).write(Buffer.from(text))
+  escapeOutput(io).printError(text)
+  expect(printed).toEqual(['a\t\\u001b\\u000d\n', text, String.raw`a\u0009\u001b\u000d\u000a`])
 })
 
 it.each([

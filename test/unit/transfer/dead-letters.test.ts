@@ -197,3 +197,25 @@ describe('SmallRye', () => {
     expect(headers.filter(({ name }) => !deadLetter?.isErrorHeader(name))).toEqual([])
   })
 })
+
+describe('Python tracebacks', () => {
+  const print = (error: string) => `Traceback (most recent call last):\n  File "a.py", line 1, in run\n    handle()\n${error}\n`
+  const frame = (text: string, margin: string) => text.trimEnd().replace(/^/gm, margin)
+  const group = frame(`Exception Group ${print('ExceptionGroup: tasks (1 sub-exception)')}`, '  | ').replace('|', '+')
+
+  it.each([
+    [print("KeyError: 'zip'"), ["KeyError/'zip'"]],
+    [print('app.Invalid: 2 errors\nqty\n  missing'), ['app.Invalid/2 errors\nqty\n  missing']],
+    [`order 7 failed\n${print('TimeoutError')}`, ['/order 7 failed', 'TimeoutError/']],
+    [
+      `${print('KeyError: 1')}\nDuring handling of the above exception, another exception occurred:\n\n${print('Failed: no')}`,
+      ['Failed/no', 'KeyError/1'],
+    ],
+    [
+      `${group}\n  +-+---- 1 ----\n${frame(print('OSError: no'), '    | ')}\n    +-----\n`,
+      ['ExceptionGroup/tasks (1 sub-exception)', 'OSError/no'],
+    ],
+  ])('lists the exceptions, outermost first: %#', (trace, expected) => {
+    expect(parseStackTrace(trace).map(it => `${it.exception}/${it.message}`)).toEqual(expected)
+  })
+})

@@ -1,6 +1,8 @@
 // The counterpart of `kafka-consumer-groups.sh`, with the same options and output. `given` holds the options from the command line.
 import { deleteGroups, type ListedGroup, listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import { toFailure } from '../../../base/failures.ts'
+import { reportCommandError } from '../../command-error.ts'
 import { formatRow, widthOf, capitalized } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, permissionNotes } from '../../shell/failure.ts'
@@ -31,8 +33,13 @@ const options = {
   timeout: integer('MS', 'accepted for compatibility, and ignored'),
 }
 
+export type ChangeOutcome = 'done' | 'rejected'
+
 export type GroupsContext = CommandContext<typeof options>
 
+const errorPrefix = 'Error: Executing consumer group command failed due to '
+
+/** An action that changes groups resolves to `rejected` if it has printed a rejection and carried on. */
 const actions = {
   list: printGroupList,
   describe: async (context: GroupsContext) => (await import('./groups-describe.ts')).printGroupDescriptions(context),
@@ -46,7 +53,7 @@ export const consumerGroups = defineCommand({
   summary: 'Lists and describes consumer groups, and resets or deletes their offsets.',
   options,
   examples: ['--describe --group billing'],
-  errorPrefix: 'Error: Executing consumer group command failed due to ',
+  errorPrefix,
   // Kafka's tool also exits with 0 after an error.
   errorStatus: 0,
   async run(context) {
@@ -59,7 +66,16 @@ export const consumerGroups = defineCommand({
     const needsGroups = action !== 'list' && action !== 'validate-regex'
     if (needsGroups && given.group.length === 0 && !given['all-groups'])
       throw new UsageFailure(`Option [${action}] takes one of these options: [all-groups], [group]`)
-    await actions[action](context)
+    const isChange = action === 'delete' || action === 'delete-offsets' || (action === 'reset-offsets' && given.execute)
+    const reportsRejection = isChange && context.io.isKafkaScript !== true
+    try {
+      const outcome = await actions[action](context)
+      return reportsRejection && outcome === 'rejected' ? 1 : 0
+    } catch (error) {
+      // The caller adds its advice to the rejection of a read-only connection.
+      if (!reportsRejection || toFailure(error).code === 'READ_ONLY') throw error
+      return reportCommandError('consumer-groups', { errorPrefix }, error, context.io)
+    }
   },
 })
 
@@ -125,7 +141,7 @@ function parseChoices(input: string | undefined, known: readonly string[], optio
   return words
 }
 
-async function deleteGroupsAndPrint(context: GroupsContext): Promise<void> {
+async function deleteGroupsAndPrint(context: GroupsContext): Promise<ChangeOutcome> {
   const { io } = context
   const client = await context.connect()
   const outcomes = await deleteGroups(
@@ -134,12 +150,16 @@ async function deleteGroupsAndPrint(context: GroupsContext): Promise<void> {
   )
   const failed = outcomes.filter(it => it.error !== 'NONE')
   const deletedNames = outcomes.filter(it => it.error === 'NONE').map(it => `'${it.groupId}'`)
-  if (failed.length === 0) return io.write(`Deletion of requested consumer groups (${deletedNames.join(', ')}) was successful.\n`)
+  if (failed.length === 0) {
+    await io.write(`Deletion of requested consumer groups (${deletedNames.join(', ')}) was successful.\n`)
+    return 'done'
+  }
   if (deletedNames.length > 0) await io.write(`These consumer groups were deleted successfully: ${deletedNames.join(', ')}\n`)
   io.printError('Error: Deletion of some consumer groups failed:')
   for (const { groupId, message } of failed) io.printError(`* Group '${groupId}' could not be deleted due to: ${message}`)
   for (const { error, groupId } of outcomes)
     for (const note of permissionNotes(error, { api: 'DeleteGroups', group: groupId })) io.printError(note)
+  return 'rejected'
 }
 
 async function validateRegex({ given, io }: GroupsContext): Promise<void> {

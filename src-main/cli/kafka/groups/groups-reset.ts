@@ -11,7 +11,7 @@ import type { ResetRow } from '../../../contract/views/resets.ts'
 import { type ResetPartition, fetchResetPartitions, planResetRow } from '../../../admin/groups/reset-plan.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { type CommandContext, withAllTopics } from '../../shell/command.ts'
-import { selectGroups, type GroupsContext } from './consumer-groups.ts'
+import { type ChangeOutcome, selectGroups, type GroupsContext } from './consumer-groups.ts'
 import { CommandFailure, UsageFailure, expectDone, expectVisible, permissionNotes } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { readResetRows, type resetOptions, resetTarget, type ResetTarget } from './reset-target.ts'
@@ -35,12 +35,14 @@ export interface GroupScope {
   readonly namesWidth?: number
   /** Fails instead of skipping an active group or moving one back. */
   readonly isForwardOnly?: boolean
+  /** Called for a group whose change is rejected, if the command carries on. */
+  readonly onRejected?: () => void
   /** Returns the partitions that the user has selected in this group. */
   partitionsOf(group: string): Promise<readonly TopicPartition[]>
 }
 
 /** `consumer-groups --reset-offsets`. */
-export async function resetOffsets(context: GroupsContext): Promise<void> {
+export async function resetOffsets(context: GroupsContext): Promise<ChangeOutcome> {
   const { given } = context
   if (given.execute && given['dry-run']) throw new UsageFailure('Option [reset-offsets] only accepts one of [dry-run], [execute]')
   const target = resetTarget(given, Date.now())
@@ -51,8 +53,10 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   const client = await context.connect(withAllTopics)
   const partitionsOf = async (group: string) =>
     given['all-topics'] ? await partitionsWithOffsets(client, group) : parsePartitions(client, given.topic)
-  const scope = { groups: await selectGroups(client, context), partitionsOf }
+  let outcome: ChangeOutcome = 'done'
+  const scope = { groups: await selectGroups(client, context), partitionsOf, onRejected: () => void (outcome = 'rejected') }
   await resetGroups(client, { ...scope, isForwardOnly: given['forward-only'] }, target, context)
+  return outcome
 }
 
 /** Returns the partitions in which the group has a committed offset. For any other partition, the broker reports -1. */
@@ -86,7 +90,10 @@ export async function resetGroups(
     const state = await fetchGroupState(client, group)
     if (isInactive(state)) offsetsByGroup.set(group, await planGroupReset(client, group, scope, target, io))
     else if (scope.isForwardOnly) throw new CommandFailure(`group ${group} is ${state}: stop its consumers first`, 1)
-    else io.printError(explainActiveGroup(group, state))
+    else {
+      io.printError(explainActiveGroup(group, state))
+      scope.onRejected?.()
+    }
   }
   if (scope.isForwardOnly) for (const [group, offsets] of offsetsByGroup) await assertForward(client, group, offsets)
   const newOffsets = [...offsetsByGroup.values()].flat()
@@ -216,12 +223,12 @@ function formatOffsetsTable(newOffsets: readonly NewOffset[], namesWidth?: numbe
 }
 
 /** `consumer-groups --delete-offsets`. */
-export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
+export async function runDeleteOffsets(context: GroupsContext): Promise<ChangeOutcome> {
   const { given } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
   const client = await context.connect(withAllTopics)
   const partitionsOf = () => Promise.resolve(parsePartitions(client, given.topic))
-  await deleteOffsetsAndPrint(client, { groups: await selectGroups(client, context), partitionsOf }, context)
+  return await deleteOffsetsAndPrint(client, { groups: await selectGroups(client, context), partitionsOf }, context)
 }
 
 /** Prints the result for each partition. */
@@ -229,12 +236,15 @@ export async function deleteOffsetsAndPrint(
   client: KafkaClient,
   scope: GroupScope,
   { given, io }: CommandContext<typeof groupOptions>,
-): Promise<void> {
+): Promise<ChangeOutcome> {
+  let isRejected = false
   for (const group of scope.groups) {
     const outcomes = await deleteGroupOffsets(client, group, await scope.partitionsOf(group))
     if (given.json) await io.write(`${JSON.stringify(outcomes, null, 2)}\n`)
     else await printDeletionTable(group, outcomes, io)
+    isRejected ||= outcomes.some(it => it.error !== 'NONE')
   }
+  return isRejected ? 'rejected' : 'done'
 }
 
 type DeletionOutcomes = Awaited<ReturnType<typeof deleteGroupOffsets>>

@@ -5,6 +5,7 @@ import type { ConnectionTestStep } from '../../../contract/views/app.ts'
 import { type ConnectionProfile, peekSettings } from '../../../settings/settings-files.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { shellText, withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import {
   formatAllowWritesCommand,
   formatClientFileCommand,
@@ -91,7 +92,7 @@ function parseAction({ given, rest: [action = '', ...words] }: ConnectionsContex
 }
 
 const print = ({ given, io }: ConnectionsContext, json: unknown, lines: readonly string[]): Promise<void> =>
-  io.write((given.json ? [JSON.stringify(json)] : lines).map(line => `${withoutControls(line)}\n`).join(''))
+  io.write(joinLines(given.json ? [JSON.stringify(json)] : lines))
 
 const protocolNames = { plaintext: 'PLAINTEXT', tls: 'SSL', 'sasl-plaintext': 'SASL_PLAINTEXT', 'sasl-tls': 'SASL_SSL' } as const
 

@@ -27,6 +27,7 @@ import {
   findMainStall,
   listBlockedPartitions,
 } from '../../../shared/wording/past-lag-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { formatRow, missingCell, widthOf } from '../../shell/columns.ts'
 import type { GroupHistory } from './read-history.ts'
 
@@ -209,5 +210,5 @@ export function formatHistory(past: GroupHistory, timeZone: string): string {
     ...(events.length > 0 ? ['', ...events] : []),
     ...(commits.length > 0 ? ['', commitsTitle, ...commits] : []),
   ]
-  return `${lines.join('\n')}\n`
+  return joinLines(lines)
 }

@@ -3,6 +3,8 @@
 import { type Coverage, listFailingGaps } from '../../../contract/coverage.ts'
 import type { GroupTopicLag } from '../../../contract/views/groups.ts'
 import { openClusterApi } from '../../connection/command-api.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { formatRow, widthOf } from '../../shell/columns.ts'
 import { defineCommand, type CommandContext } from '../../shell/command.ts'
 import type { CommandIo } from '../../shell/io.ts'
@@ -123,7 +125,8 @@ async function refresh(
     listWaiting,
     commandArguments: sources.cluster.commandArguments,
   })
-  await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`)
+  // A string's escape sequences would be escaped.
+  await io.write(Buffer.from(`${given.watch && io.isTerminal ? clearScreen : ''}${formatTable(rows, previousLags)}`))
   if (isFirstRefresh) reportRemovedRecords(rows, io)
   for (const reason of reasons) io.printError(reason)
   for (const line of await describeFetchLags(sources, namedGroups)) io.printError(line)
@@ -198,16 +201,21 @@ const partitionsColumnWidth = 10
 const lagColumnWidth = 15
 
 function formatTable(rows: readonly GroupTopicLag[], previousLags: ReadonlyMap<string, Lag>): string {
-  const widths = [widthOf(rows.map(it => it.group)), widthOf(rows.map(it => it.topic)), partitionsColumnWidth, lagColumnWidth]
+  const widths = [
+    widthOf(rows.map(it => withoutControls(it.group))),
+    widthOf(rows.map(it => it.topic)),
+    partitionsColumnWidth,
+    lagColumnWidth,
+  ]
   const cells = rows.map(it => [
-    it.group,
+    withoutControls(it.group),
     it.topic,
     it.partitions,
     formatLag(it.lag, 'plain'),
     formatChange(previousLags.get(toRowKey(it)), it.lag),
   ])
   const headings = ['GROUP', 'TOPIC', 'PARTITIONS', 'LAG', previousLags.size === 0 ? '' : 'CHANGE']
-  return [headings, ...cells].map(it => `${formatRow(it, widths).trimEnd()}\n`).join('')
+  return joinLines([headings, ...cells].map(it => formatRow(it, widths).trimEnd()))
 }
 
 /** Returns a text such as `+120` or `-5`. It is empty if the lag is unchanged, or if either lag is not exactly known. */

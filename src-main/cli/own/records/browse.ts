@@ -12,7 +12,6 @@ import { flag, inGroup, text } from '../../shell/options.ts'
 import { adviseOnLimit, maxDownloadOptions, parsePlan } from './max-download.ts'
 import { createScanProgressPrinter, type ScanProgressPrinter } from './scan-progress.ts'
 import { parseOptionalTopic, parseSelection, printNotes, scanAdvice, selectionOptions } from './selection-options.ts'
-import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { assertAppliesToSet, parseTopicOrSet, topicSetOptions } from './topic-set-options.ts'
 
 const newestDefault = 20
@@ -117,7 +116,7 @@ async function browseAt(context: Context, text: string): Promise<void> {
 }
 
 function reportNotes({ given, io }: Context, { notes, coverage }: FollowNotes): void {
-  for (const note of notes) io.printError(`Note: ${withoutControls(note)}`)
+  for (const note of notes) io.printError(`Note: ${note}`)
   // `coverage.gaps` are the parts that could not be searched. They go to standard error, since standard output is only for records.
   if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
 }
@@ -224,7 +223,7 @@ function createJob(context: Context, plan: BrowsePlan, progress: ScanProgressPri
     async write(data) {
       // No progress line is needed while records are being printed, however long a pager blocks them.
       progress.postpone()
-      await io.write(data)
+      await io.write(typeof data === 'string' ? Buffer.from(data) : data)
       progress.postpone()
     },
     measuresSize: progress.isShown && mayBeLong,

@@ -6,7 +6,8 @@ import {
   groupComparedRecords,
   listComparisonDetails,
 } from '../../../shared/wording/comparison-text.ts'
-import { shellText, withoutControls } from '../../../shared/text/shell-text.ts'
+import { shellText } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import type { ComparedRecord, Comparison, ComparisonHint } from '../../../contract/views/comparison.ts'
 import { targetOptions } from '../../connection/cluster-options.ts'
 import { openClusterPair } from '../../connection/command-api.ts'
@@ -67,7 +68,7 @@ export const compare = defineCommand({
     if (result.state === 'running') throw new CommandFailure('the comparison was interrupted')
     const lines = given.json ? [JSON.stringify(result)] : formatComparison(result, given.content)
     // A closed pipe normally ends a command with status 0. Here it is ignored, because 0 would mean that the topics are equal.
-    await io.write(lines.map(line => `${withoutControls(line)}\n`).join('')).catch((error: unknown) => {
+    await io.write(joinLines(lines)).catch((error: unknown) => {
       if (!(error instanceof OutputClosed)) throw error
     })
     return exitStatuses[result.state]

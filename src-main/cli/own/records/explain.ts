@@ -2,7 +2,7 @@
 // replicated, and what each group did with it. With `--downstream`, it also follows the record into the topics that its consumers produce
 // to.
 import { formatDuration } from '../../../shared/text/numbers.ts'
-import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { type ActionCommand, describeAction, formatActionLines } from '../../../shared/wording/action-command.ts'
 import type { Downstream } from '../../../contract/views/downstream.ts'
 import type { HistoryEvent, RecordHistory } from '../../../contract/views/record-history.ts'
@@ -50,7 +50,7 @@ export const explain = defineCommand({
     const lines = given.json
       ? [JSON.stringify({ ...history, command, downstream })]
       : [...formatHistory(history, command), ...(downstream ? formatDownstream(downstream) : [])]
-    await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    await io.write(joinLines(lines))
   },
 })
 

@@ -19,7 +19,7 @@ export interface DeadLetterSelection {
 }
 
 /** A row without its previews, because a topic may have millions. */
-type SelectedRecord = Pick<DeadLetterRow, 'id' | 'cause' | 'partition' | 'offset' | 'atMs' | 'replayOf'>
+type SelectedRecord = Pick<DeadLetterRow, 'id' | 'cause' | 'formerCause' | 'partition' | 'offset' | 'atMs' | 'replayOf'>
 
 export interface SelectedDeadLetters {
   readonly causes: readonly CauseGroup<SelectedRecord>[]
@@ -67,13 +67,15 @@ export async function selectDeadLetters(cluster: ClusterApi, selection: DeadLett
   return selected
 }
 
+const hasCause = ({ cause, formerCause }: SelectedRecord, id: string): boolean => id === cause || id === formerCause
+
 const isSelected = (record: SelectedRecord, { causes, partition, offsets }: DeadLetterSelection): boolean =>
-  (causes.length === 0 || causes.includes(record.cause)) &&
+  (causes.length === 0 || causes.some(id => hasCause(record, id))) &&
   (partition === undefined || partition === record.partition) &&
   (offsets.length === 0 || offsets.includes(record.offset))
 
 function assertAllFound({ topic, causes, partition, offsets }: DeadLetterSelection, found: SelectedDeadLetters): void {
-  const missingCause = causes.find(id => !found.causes.some(it => it.id === id))
+  const missingCause = causes.find(id => !found.records.some(it => hasCause(it, id)))
   const missingOffset = offsets.find(offset => !found.records.some(it => it.offset === offset))
   if (missingCause === undefined && missingOffset === undefined) return
   const problem =

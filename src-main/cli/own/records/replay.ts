@@ -5,6 +5,7 @@ import { formatCause, isUnrecognized, skipReasons } from '../../../shared/dead-l
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { formatCommandLine, listReplayWords } from '../../../shared/wording/action-command.ts'
 import type { ClusterApi } from '../../connection/cluster-api.ts'
 import { openClusterApi } from '../../connection/command-api.ts'
@@ -69,8 +70,7 @@ interface OpenReplay extends ReplayContext {
   readonly selected: SelectedDeadLetters
 }
 
-const printLines = ({ io }: OpenReplay, lines: readonly string[]) =>
-  io.write(lines.map(it => `${withoutControls(it)}\n`).join(''))
+const printLines = ({ io }: OpenReplay, lines: readonly string[]) => io.write(joinLines(lines))
 
 async function printCauses(command: OpenReplay): Promise<void> {
   const { given, io, cluster, topic, selected } = command
@@ -118,7 +118,7 @@ async function printCauses(command: OpenReplay): Promise<void> {
     ...target,
     '--dry-run',
   ])
-  io.printError(`Nothing was replayed. To preview a replay${advice}: ${withoutControls(line)}`)
+  io.printError(`Nothing was replayed. To preview a replay${advice}: ${line}`)
 }
 
 async function replaySelected(command: OpenReplay, request: ReplayRequest): Promise<number> {

@@ -19,7 +19,7 @@ import type { FieldStats, Grouping, GroupStats } from '../../../contract/views/s
 import type { ClusterApi } from '../../connection/cluster-api.ts'
 import { type CommandApi, openClusterApi } from '../../connection/command-api.ts'
 import { widthOf } from '../../shell/columns.ts'
-import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, typedInteger, text } from '../../shell/options.ts'
@@ -71,13 +71,13 @@ export const stats = defineCommand({
     const finalStats = await readStats(cluster, target, input, onProgress).finally(() => printer.postpone())
     const { formatHint, plan: report, size: _size, ...result } = finalStats
     const lines = given.json ? [JSON.stringify(result)] : formatStats(result)
-    await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    await io.write(joinLines(lines))
     const advice = adviseOnLimit(report)
     if (advice !== undefined)
       io.printError(`Note: the statistics leave out up to ${plural(countLeftOut(report), 'record')}; ${advice}`)
     // A format hint suggests another decoder, by its flag. The other hints are about the query.
     if (formatHint !== undefined) io.printError(`Note: ${describeHint(formatHint, 'flag')}`)
-    for (const { message } of result.explanation.hints) io.printError(`Note: ${withoutControls(message)}`)
+    for (const { message } of result.explanation.hints) io.printError(`Note: ${message}`)
     if (result.problem !== null) throw new CommandFailure(`the statistics are incomplete: ${result.problem}`)
   },
 })

@@ -6,6 +6,7 @@ import type { RegisteredVersion, SubjectList } from '../../../contract/views/reg
 import { formatSchema } from '../../../formats/outline/schema-fields.ts'
 import { createGap } from '../../../shared/gaps.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { openRegistryApi, type RegistryApi } from '../../connection/command-api.ts'
 import { type CommandContext, defineCommand } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -75,7 +76,7 @@ export const schemas = defineCommand({
 })
 
 async function print({ given, io }: Context, json: object, lines: readonly string[]): Promise<void> {
-  await io.write((given.json ? [JSON.stringify(json)] : lines).map(line => `${withoutControls(line)}\n`).join(''))
+  await io.write(joinLines(given.json ? [JSON.stringify(json)] : lines))
 }
 
 async function fetchSubjects(registry: RegistryApi): Promise<SubjectList> {
@@ -121,12 +122,12 @@ async function get(context: Context, subject: string): Promise<void> {
     references: references.map(it => toStoredReference(subject, it)),
   }
   if (given.json) return await print(context, response, [])
-  for (const reference of references) io.printError(withoutControls(formatReference({ ...reference, file: null })))
-  await io.write(
-    `${formatSchema(type, schema)
-      .trimEnd()
-      .replace(/[^\t\r\n]+/g, withoutControls)}\n`,
-  )
+  for (const reference of references) io.printError(formatReference({ ...reference, file: null }))
+  const text = formatSchema(type, schema)
+    .trimEnd()
+    .replace(/[^\t\r\n]+/g, withoutControls)
+  // As bytes, a schema keeps its Windows line ends.
+  await io.write(Buffer.from(`${text}\n`))
 }
 
 async function plan(context: Context, registry: RegistryApi, subject: string, file: string): Promise<Plan> {

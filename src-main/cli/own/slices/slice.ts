@@ -10,7 +10,7 @@ import type { SliceRequest } from '../../../transfer/slices/take-slice.ts'
 import { readMaskingOptions, readMaskingSecret, suggestKeepSafe } from '../masking/mask-options.ts'
 import { withNameReview } from '../masking/name-review.ts'
 import { openSliceSource, toSliceInput } from './slice-source.ts'
-import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { joinLines } from '../../shell/escaped-io.ts'
 import { defineCommand } from '../../shell/command.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 import { parseLocalNames, sliceOptions, parseSliceRequest, parseTopicPattern, type SliceCommand } from './slice-options.ts'
@@ -34,8 +34,8 @@ export const slice = defineCommand({
     })
     if (given.json) return await io.write(`${JSON.stringify(report)}\n`)
     const lines = [...formatSliceReport(report, { isAnonymized: masking?.anonymize === true }), ...suggestKeepSafe(masking)]
-    await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
-    for (const note of report.notes) io.printError(`Note: ${withoutControls(note)}`)
+    await io.write(joinLines(lines))
+    for (const note of report.notes) io.printError(`Note: ${note}`)
   },
 })
 

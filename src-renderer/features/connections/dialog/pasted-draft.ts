@@ -5,7 +5,7 @@ import { blankDraft, type ConnectionDraft, parseAddresses } from './draft.ts'
 import { createTlsDraft } from '../security/tls-draft.ts'
 import { noSecret } from './secret-draft.ts'
 import { blankSaslDraft, createSaslDraft } from '../security/sasl-draft.ts'
-import { createRegistryOauthDraft } from './service-draft.ts'
+import { createRegistryOauthDraft, services } from './service-draft.ts'
 
 /** `isForgotten` would mean that the user wants the stored secret deleted. */
 const toSecretField = (text: string) => ({ text, isForgotten: false })
@@ -16,7 +16,7 @@ export function namesOtherCluster({ bootstrap }: PastedConnection, draft: Pick<C
   return bootstrap !== null && addresses.length > 0 && !bootstrap.some(address => addresses.includes(address))
 }
 
-/** Resets all that pasted settings can fill in, so that one cluster's credentials and registry are not used for another. */
+/** Resets the login, the schema registry and Kafka Connect, so that those of one cluster are not used for another. */
 export function clearLogin({ hasStoredSecrets }: { readonly hasStoredSecrets: boolean }): Partial<ConnectionDraft> {
   const { protocol, username, password, sessionToken, logicalCluster, identityPool } = blankDraft
   const login = {
@@ -29,7 +29,8 @@ export function clearLogin({ hasStoredSecrets }: { readonly hasStoredSecrets: bo
     logicalCluster,
     identityPool,
   }
-  const fields = [...Object.entries(login), ...Object.entries(blankDraft).filter(([field]) => field.startsWith('registry'))]
+  const serviceFields = Object.entries(blankDraft).filter(([field]) => services.some(service => field.startsWith(service)))
+  const fields = [...Object.entries(login), ...serviceFields]
   const clearedSecret = { ...noSecret, isForgotten: hasStoredSecrets }
   return Object.fromEntries(
     fields.map(([field, value]) => [field, isObject(value) && 'isForgotten' in value ? clearedSecret : value]),

@@ -133,6 +133,6 @@ async function resend(context: ReadContext, row: RecordRow): Promise<void> {
     const { connection, topic, keyDecoder, valueDecoder } = context
     const record = { connection, topic, partition: row.partition, offset: row.offset }
     const detail = await bridge.call('records.detail', { ...record, keyDecoder, valueDecoder })
-    openInProduce(connection, topic, await loadDraft(record, detail, { key: keyDecoder, value: valueDecoder }))
+    openInProduce(record, await loadDraft(record, detail, { key: keyDecoder, value: valueDecoder }))
   })
 }

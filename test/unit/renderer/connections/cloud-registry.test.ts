@@ -6,7 +6,7 @@ import { registryAddress, testRegistry } from '../../../../src-main/connections/
 import { startIdentityProvider } from '../../../helpers/fakes/identity-provider.ts'
 import { mockRegistry } from '../../../helpers/fakes/mock-registry.ts'
 import { buildAddInput, blankDraft, validateDraft } from '../../../../src-renderer/features/connections/dialog/draft.ts'
-import { draftFromPastedSettings } from '../../../../src-renderer/features/connections/dialog/pasted-draft.ts'
+import { clearLogin, draftFromPastedSettings } from '../../../../src-renderer/features/connections/dialog/pasted-draft.ts'
 
 it('pasted Confluent Cloud registry settings reach the saved connection', async () => {
   const text = `bootstrap.servers=kafka.example:9092
@@ -55,4 +55,8 @@ bearer.auth.identity.pool.id=pool-2`
   expect(provider.requests).toEqual([request, request])
   const headers = { authorization: 'Bearer fresh', 'target-sr-cluster': 'lsrc-1', 'confluent-identity-pool-id': 'pool-2' }
   expect(registry.requests.map(it => it.headers)).toMatchObject([headers, headers])
+})
+
+it('settings for another cluster clear Kafka Connect and its secrets', () => {
+  expect(clearLogin({ hasStoredSecrets: true })).toMatchObject({ connectUrl: '', connectPassword: { isForgotten: true } })
 })
