@@ -117,7 +117,8 @@ export class TopicUsage {
   async describeKeys(partitionCount: number): Promise<TopicKeys> {
     const windows = this.target.keySample ?? (await this.#readSample())
     const keys = new TopicKeys(this.hasSamplingFailed ? 'unreadable' : windows, partitionCount)
-    if (!keys.isMixed || this.target.keySample !== undefined) return keys
+    const hasOwnSample = (this.target.keySample ?? this.target.readSample) !== undefined
+    if (!keys.isMixed || hasOwnSample) return keys
     return new TopicKeys(await addNewestRecords(windows, this.target), partitionCount)
   }
 
