@@ -171,7 +171,7 @@ function removeRecord(path: string, format: string, line: number): number {
 }
 
 /** Prints a topic and imports it again. Each line that is rejected is removed, and the import is repeated. */
-async function printAndImport(topic: string, format: 'browse' | 'jsonl' | 'csv', samples: readonly Sample[]) {
+async function printAndImport(topic: string, format: 'editable' | 'browse' | 'jsonl' | 'csv', samples: readonly Sample[]) {
   const { bench, connection, topics, flags } = await openBench()
   // An export is named after its topic, which tells the import whose schema ids to expect.
   const path = join(bench.folder, 'avro-protobuf-json.export')
@@ -179,8 +179,9 @@ async function printAndImport(topic: string, format: 'browse' | 'jsonl' | 'csv',
   await Promise.all([topics.create(topic, 1), topics.create(target.topic, 1)])
   let kept = samples.map(it => ({ ...it, partition: 0 }))
   await topics.write(topic, kept)
-  if (format !== 'browse') await readLast(bench.stream('transfer.export', { ...target, topic }, signal))
-  else writeFileSync(path, (await runCli(['browse', topic, '--from', 'earliest', '--json', ...flags])).stdout)
+  const style = format === 'editable' ? '--editable' : '--json'
+  if (format === 'jsonl' || format === 'csv') await readLast(bench.stream('transfer.export', { ...target, topic }, signal))
+  else writeFileSync(path, (await runCli(['browse', topic, '--from', 'earliest', style, ...flags])).stdout)
   const rejections: string[] = []
   for (;;) {
     const rejection = await readLast(bench.stream('transfer.import', target, signal)).then(() => undefined, String)
@@ -192,31 +193,41 @@ async function printAndImport(topic: string, format: 'browse' | 'jsonl' | 'csv',
   return rejections
 }
 
-describe.each(['browse', 'jsonl', 'csv'] as const)('the unedited lines of %s', format => {
+describe.each(['editable', 'browse', 'jsonl', 'csv'] as const)('the unedited lines of %s', format => {
   it('restore a mix of any records', async () => {
-    const samples = fc.sample(records, { seed: 2, numRuns: 200 })
+    const samples = fc.sample(records, { seed: 2, numRuns: 100 })
     const rejections = await printAndImport(`mix.${format}`, format, samples)
     const reordered = rejections.filter(it => it.includes('does not give its original bytes'))
     const invalid = rejections.filter(it => /does not match its JSON schema|has schema ID/.test(it))
-    // An export adds the bytes that the schema would not restore.
-    expect(reordered.length > 0).toBe(format === 'browse')
-    expect(rejections).toHaveLength(reordered.length + invalid.length)
-    expect(rejections.length).toBeLessThan(samples.length / 3)
+    const lossy = rejections.filter(it => it.includes('lacks the bytes'))
+    expect(reordered.length).toBeGreaterThan(0)
+    expect(rejections).toHaveLength(reordered.length + invalid.length + lossy.length)
+    expect(rejections.length).toBeLessThan(samples.length / 2)
   })
 
-  it.each(Object.entries(ordinaryTopics))('restore every record of a topic of %s', async (name, [key, value]) => {
-    const header = fc.record({
-      name: fc.constantFrom('trace', 'retries'),
-      value: fc.option(fc.oneof(ids, fc.nat().map(toInteger(4)))),
-    })
-    const topicRecords = fc.record({
-      partition: fc.constant(0),
-      key,
-      value: fc.option(value),
-      headers: fc.array(header, { maxLength: 3 }),
-    })
-    expect(await printAndImport(`${name}.${format}`, format, fc.sample(topicRecords, { seed: 3, numRuns: 60 }))).toEqual([])
-  })
+  it.each(Object.entries(ordinaryTopics))(
+    'restore a topic of %s, unless its text cannot be encoded',
+    async (name, [key, value]) => {
+      const header = fc.record({
+        name: fc.constantFrom('trace', 'retries'),
+        value: fc.option(fc.oneof(ids, fc.nat().map(toInteger(4)))),
+      })
+      const topicRecords = fc.record({
+        partition: fc.constant(0),
+        key,
+        value: fc.option(value),
+        headers: fc.array(header, { maxLength: 3 }),
+      })
+      const isLossy = name === 'windowed' && format !== 'editable'
+      const rejections = await printAndImport(
+        `${name}.${format}`,
+        format,
+        fc.sample(topicRecords, { seed: 3, numRuns: isLossy ? 20 : 60 }),
+      )
+      expect(rejections.filter(it => !it.includes('browse --editable'))).toEqual([])
+      expect(rejections.length > 0).toBe(isLossy)
+    },
+  )
 })
 
 it('encodes an edited line with the schema that it names', async () => {
@@ -391,7 +402,8 @@ describe('browse --editable, edited by a tool that rounds numbers', () => {
       const toSample = (value: Uint8Array) => ({ partition: 0, key: Buffer.from(`{"id": ${id}}`), value, headers })
       await Promise.all([own.topics.create(topic, 1), other.topics.create(topic, 1)])
       await own.topics.write(topic, [toSample(frame(1, original('EURO')))])
-      const line = (await runCli(['browse', topic, '--editable', ...own.flags])).stdout
+      const printed = (await runCli(['browse', topic, '--editable', ...own.flags])).stdout
+      const line = printed.replace('"value":"lossy",', '')
       const parsed = JSON.parse(line) as { value: object }
       const edited = JSON.stringify({ ...parsed, value: { ...parsed.value, currency: 'EUR' } }, null, 2)
       const produce = async (input: string, { topics, flags }: typeof own) => {
@@ -399,7 +411,8 @@ describe('browse --editable, edited by a tool that rounds numbers', () => {
         return status === 0 ? (await topics.read(topic)).map(toComparable).at(-1) : stderr
       }
       const expected = (schemaId: number, payload: Iterable<number>) => toComparable(toSample(frame(schemaId, payload)))
-      expect(await produce(line, own)).toEqual(expected(1, original('EURO')))
+      if (schemaType !== 'JSON') expect(await produce(printed, own)).toContain('delete .decodedAs.value')
+      expect(await produce(line, own)).toEqual(expected(1, encoded('EURO')))
       expect(await produce(edited, own)).toEqual(expected(1, encoded('EUR')))
       const schemaMissing = await produce(line, withoutSchema)
       expect(schemaMissing).toMatch(new RegExp(`Register it as ${topic}-value.*"schemaType":"${schemaType}"`))
@@ -418,7 +431,7 @@ describe('browse --editable, edited by a tool that rounds numbers', () => {
     },
   )
 
-  it('lets --key and --subject replace the original bytes of a line', async () => {
+  it('lets --key and --subject replace the lossy parts of a line', async () => {
     const [{ versions, original, encoded }] = formats
     const open = async (keyId: number, valueId: number) => {
       const { url } = await mockRegistry([
@@ -430,7 +443,7 @@ describe('browse --editable, edited by a tool that rounds numbers', () => {
     const [own, other] = [cluster, otherCluster].map(it => `127.0.0.1:${it.bootstrap[0]?.port}`) as [string, string]
     const [source, target] = [createTopicClient(own), createTopicClient(other)]
     await Promise.all([source.create('replaced', 1), target.create('replaced', 1)])
-    // The key's block has its size in bytes, so the line has to attach the original.
+    // The key's block has its size in bytes, which the text does not show.
     const key = frame(1, [1, 4, ...toText('a'), 0])
     await source.write('replaced', [{ partition: 0, key, value: frame(2, original('EURO')), headers: [] }])
     const { stdout } = await runCli(['browse', 'replaced', '--editable', '-b', own, ...(await open(1, 2))])

@@ -1,5 +1,4 @@
 // Finds the `LineDecoding` of a record. A decoder is named only after encoding the text with it has given the same bytes.
-import { crc32 } from 'node:zlib'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { oncePer } from '../../base/once.ts'
 import type { Envelope } from '../../contract/envelope.ts'
@@ -12,7 +11,6 @@ import { readFraming } from '../../formats/decoders/schemas/framings.ts'
 import { isSchema } from '../../formats/decoders/schemas/schemas.ts'
 import { createEnvelopeWriter, type EnvelopeWriter } from '../../formats/decoders/schemas/write-envelope.ts'
 import { toBuffer } from '../../formats/decoders/value-text.ts'
-import { isCompactJson } from '../../formats/json/json-bytes.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { isJson, minifyJson } from '../../shared/json/json-scanner.ts'
 import { replaceEnvelopeHeaders } from '../produce/envelope-headers.ts'
@@ -41,22 +39,17 @@ export interface PrintedPart<Name extends Part = Part> {
   readonly decoding: Decoding
 }
 
-interface DescribeOptions {
-  /** Encoding takes longer than decoding. This leaves it to the import, which rejects the line if it arrives at other bytes. */
-  readonly defersEncoding?: boolean
-}
-
 /** Detecting a format is slow, so the decoder of the previous record is tried first. */
 const getLastDecoders = oncePer((_decoding: Decoding) => new Map<Part, ReversibleDecoder>())
 
 /** Returns undefined if the text is the bytes themselves. */
-export function describePart(printed: PrintedPart, options: DescribeOptions = {}): PartDescription | undefined {
+export function describePart(printed: PrintedPart): PartDescription | undefined {
   const { part, bytes, text, record, decoding } = printed
   // The most common binary keys take a shortcut.
   if (bytes.length === 8 && text === String(toBuffer(bytes).readBigInt64BE())) return { decodedAs: 'int64' }
   // This is what is printed for bytes that their decoder or schema rejects.
   const isHex = text.startsWith('0x')
-  const withSchema = part === 'header' || isHex ? undefined : describeWithSchema(printed as PrintedPart<typeof part>, options)
+  const withSchema = part === 'header' || isHex ? undefined : describeWithSchema(printed as PrintedPart<typeof part>)
   if (withSchema !== undefined) return withSchema
   if (text.startsWith(hexDumpStart) && decoding.isHexDump(part, bytes, record)) return { decodedAs: 'hex' }
   if (Buffer.byteLength(text) === bytes.length && isSame(Buffer.from(text), bytes)) return undefined
@@ -72,9 +65,7 @@ export function describePart(printed: PrintedPart, options: DescribeOptions = {}
     return { decodedAs: decoder }
   }
   lastDecoders.delete(part)
-  const original = toBuffer(bytes).toString()
-  const isOnlyRespaced = isSame(Buffer.from(original), bytes) && isJson(original) && minifyJson(original) === text
-  return { decodedAs: isOnlyRespaced ? { spacing: extractSpacing(original) } : attachBytes(bytes, text) }
+  return { decodedAs: describeSpacing(bytes, text) ?? 'lossy' }
 }
 
 /** Returns undefined if no part has a description. `headers` has those of the record's headers, at their indexes. */
@@ -105,10 +96,12 @@ function groupByName({ headers }: LogRecord, descriptions: readonly (PartDescrip
   return [...byName].filter(([, entries]) => entries.some(entry => entry !== null))
 }
 
-const attachBytes = (bytes: Uint8Array, text: string): DecodedAs => ({
-  base64: toBuffer(bytes).toString('base64'),
-  textCrc: crc32(text),
-})
+/** Returns undefined unless the text is the JSON of the bytes without its white space. */
+function describeSpacing(bytes: Uint8Array, text: string): DecodedAs | undefined {
+  const original = toBuffer(bytes).toString()
+  const isOnlyRespaced = isSame(Buffer.from(original), bytes) && isJson(original) && minifyJson(original) === text
+  return isOnlyRespaced ? { spacing: extractSpacing(original) } : undefined
+}
 
 const isSame = (a: Uint8Array | null | undefined, b: Uint8Array | null | undefined): boolean =>
   a === b || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0)
@@ -134,7 +127,7 @@ const getFramers = oncePer((_decoding: Decoding) => new Map<string, Framer>())
 const framersMax = 1_000
 
 /** Returns undefined if the text is not what a schema has decoded, as with a chosen decoder. */
-function describeWithSchema(printed: KeyOrValue, { defersEncoding = false }: DescribeOptions): PartDescription | undefined {
+function describeWithSchema(printed: KeyOrValue): PartDescription | undefined {
   const { part, bytes, text, record, decoding } = printed
   const identity = decoding.identifySchema(part, bytes, record)
   const layout = identity?.layout
@@ -142,14 +135,15 @@ function describeWithSchema(printed: KeyOrValue, { defersEncoding = false }: Des
   const describe = (framer: Framer | undefined): PartDescription | undefined => {
     if (framer === undefined || !keepsHeaders(record, part, framer)) return undefined
     const { envelope, prefix } = framer
-    // JSON whose spaces differ from a serializer's is common, and would always be rejected.
-    const isDeferred = defersEncoding && (layout.format !== 'json' || isCompactJson(bytes.subarray(prefix.length)))
-    if (isDeferred && prefix.every((byte, at) => byte === bytes[at]))
-      return { envelope, decodedAs: { textCrc: crc32(text), bytesCrc: crc32(bytes) } }
-    // An import finds a schema through its subject, and clients number nested messages in two different ways.
-    if (envelope.subject === undefined || (envelope.message?.indexes?.length ?? 0) > 1) return undefined
     // Text does not show everything, such as the order of Protobuf's fields or the blocks of an Avro array.
-    return restores(bytes, () => framer.wrap(encodePayload(layout, text))) ? { envelope } : undefined
+    if (!restores(bytes, () => framer.wrap(encodePayload(layout, text)))) {
+      const hasPrefix = isSame(prefix, bytes.subarray(0, prefix.length))
+      const decodedAs = layout.format === 'json' && hasPrefix ? describeSpacing(bytes.subarray(prefix.length), text) : undefined
+      return decodedAs && { envelope, decodedAs }
+    }
+    // An import finds a schema through its subject, and clients number nested messages in two different ways.
+    const isUncertain = envelope.subject === undefined || (envelope.message?.indexes?.length ?? 0) > 1
+    return isUncertain ? { envelope, decodedAs: { prefix: toBuffer(prefix).toString('hex') } } : { envelope }
   }
   const framers = getFramers(decoding)
   const name = `${part} ${identity.id} ${identity.subject} ${identity.version} ${identity.type}`
@@ -159,7 +153,7 @@ function describeWithSchema(printed: KeyOrValue, { defersEncoding = false }: Des
   if (envelope === undefined) return undefined
   const framer = createFramer(envelope, part)
   if (framer !== undefined) setNewest(framers, name, framer, framersMax)
-  return describe(framer) ?? { envelope, decodedAs: attachBytes(bytes, text) }
+  return describe(framer) ?? { envelope, decodedAs: 'lossy' }
 }
 
 function readEnvelope({ part, bytes, record, decoding }: KeyOrValue): Envelope | undefined {

@@ -7,7 +7,6 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { describeSchemas } from '../messages/record-schemas.ts'
 import { describeLine, describePart, type PartDescription } from './describe-line.ts'
-import { hasChecksums } from './line-decoding.ts'
 
 const plainText: PartDescription = { decodedAs: 'text' }
 
@@ -30,11 +29,11 @@ function describeKeyOrValue(
   if (bytes === null || text === null) return undefined
   // Text that is not valid UTF-8 is printed with replacement characters.
   if (schema === undefined && !decoding.isBinary(part, bytes, record) && !text.includes('\uFFFD')) return undefined
-  const description = describePart({ part, bytes, text, record, decoding }, { defersEncoding: true })
+  const description = describePart({ part, bytes, text, record, decoding })
   // Without a description, an import would encode the text with the line's schema.
   if (description === undefined) return schema === undefined ? undefined : plainText
   const { envelope, decodedAs } = description
-  return hasChecksums(decodedAs) && envelope !== undefined && isImplied(envelope, schema) ? { decodedAs } : description
+  return decodedAs === undefined && envelope !== undefined && isImplied(envelope, schema) ? undefined : description
 }
 
 /** Whether `deriveEnvelope` gives an envelope with the same effect. */

@@ -1,6 +1,6 @@
 // The members that a line of `browse --json` or of an export gets if a key, value or header is not simply its text, and that let an import
 // restore the bytes. For example, a key of eight bytes is printed as `"key":"682"`, with `"decodedAs":{"key":"int64"}`.
-// They repeat a part's content only if nothing else can restore it, because a copy would reveal what a user has edited out.
+// They hold neither a part's content nor a checksum of it, because either would reveal what a user has edited out.
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
 import type { Envelope } from '../../contract/envelope.ts'
@@ -32,9 +32,13 @@ const decodedAs = z.union([
   z.enum(reversibleDecoders),
   /** JSON that was put on one line. This is its original text, with `_` for each token. */
   z.object({ spacing: z.string() }),
-  /** The bytes of any other part. They apply only while its text has this checksum. */
+  /** Encoding the text would not give the part's bytes. */
+  z.literal('lossy'),
+  /** A part whose schema an import might name in another way. These bytes, in hex, preceded its payload. */
+  z.object({ prefix: z.hex() }),
+  /** Written by 0.8.0: the bytes of a lossy part. They apply only while its text has this checksum. */
   z.object({ base64: z.base64(), textCrc: z.number() }),
-  /** A part with a schema. While its text has the first checksum, encoding it must give bytes with the second. */
+  /** Written by 0.8.0: a part with a schema. While its text has the first checksum, encoding it must give bytes with the second. */
   z.object({ textCrc: z.number(), bytesCrc: z.number() }),
 ])
 
@@ -51,7 +55,7 @@ export const hasChecksums = (description: unknown): description is Extract<Decod
   isObject(description) && 'bytesCrc' in description
 
 export interface LineDecoding {
-  /** With an envelope, the import encodes the text with that schema, unless `decodedAs` has bytes that apply. */
+  /** With an envelope, the import encodes the text with that schema. */
   readonly keyEnvelope?: Envelope | undefined
   readonly valueEnvelope?: Envelope | undefined
   readonly decodedAs?: z.infer<typeof decodedParts> | undefined

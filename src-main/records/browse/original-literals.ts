@@ -1,5 +1,5 @@
-// Protects a line against JSON tools, which round large numbers and respell others: jq 1.6 turns 9007199254740993 into 9007199254740992,
-// and 1.10 into 1.1. `decodedAs.originals` lists each such literal as `[path, text, copy]`, as in `[".value.total","1.10",1.10]`.
+// Finds the literals that JSON tools change: jq 1.6 turns 9007199254740993 into 9007199254740992, and 1.10 into 1.1.
+// In the lines of 0.8.0, `decodedAs.originals` lists each of them as `[path, text, copy]`, as in `[".value.total","1.10",1.10]`.
 // No tool changes the text, whereas the copy goes through the same changes as the literal. So a literal that equals its copy is unedited.
 // A path has no array indexes, so that elements can be added, removed and sorted.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
@@ -10,41 +10,24 @@ export interface Original {
   readonly text: string
 }
 
-export const headerPath = '.headers[][]'
+const headerPath = '.headers[][]'
 /** The bytes of a key or header identify something, so its spaces and escapes matter too. */
 const isKeptWhole = (path: string): boolean => path === '.key' || path === headerPath
 
 const numberSource = String.raw`-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?`
-const number = new RegExp(`^${numberSource}$`)
+export const numberLiteral = new RegExp(`^${numberSource}$`)
 /** How a user writes a number that no tool can round. */
 const quotedNumber = new RegExp(String.raw`\{\s*"\$number"\s*:\s*"(${numberSource})"\s*\}`, 'y')
 /** Saves most documents from being tokenized. It matches all that have a fragile literal, and a few others. */
-const mayBeFragile = /(?:^|[:,[])\s*(?:-?(?:[\d.]{16}|[\d.]+[eE]|0\.0000)|(?:-?\d+\.\d*0|-0)\s*[,\]}])|"\$number"/
+export const mayBeFragile = /(?:^|[:,[])\s*(?:-?(?:[\d.]{16}|[\d.]+[eE]|0\.0000)|(?:-?\d+\.\d*0|-0)\s*[,\]}])|"\$number"/
 
 /** Matches all documents with a number beyond 2^53, and a few others. */
 export const mayHaveLargeNumber = /(?:^|[:,[])\s*-?(?:\d{16}|[\d.]+[eE])/
 
-const isLarge = (token: string): boolean => Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER
-/** Tools differ in when and how they write an exponent. */
-const isFragile = (token: string): boolean => String(Number(token)) !== token || isLarge(token) || /e|^-?0\.0000/.test(token)
+export const isLarge = (token: string): boolean => Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER
 
-/** Returns the literals that a tool may change in the JSON object or array at `path`. */
-export function listOriginals(path: string, json: string): Original[] {
-  const whole = isKeptWhole(path) && JSON.stringify(JSON.parse(json)) !== json ? [{ path, text: json }] : []
-  if (!mayBeFragile.test(json)) return whole
-  const numbers: Original[] = []
-  replaceLiterals(path, json, (literalPath, text) => {
-    if (text[0] === '{' || number.test(text)) numbers.push({ path: literalPath, text })
-    return undefined
-  })
-  // A 1 beside a 1.0 is listed too, because they may come back alike.
-  const identify = (it: Original) => `${it.path} ${Number(it.text)}`
-  const fragile = new Set(numbers.filter(it => isFragile(it.text)).map(identify))
-  return [...whole, ...numbers.filter(it => fragile.has(identify(it)))]
-}
-
-export const formatOriginals = (originals: readonly Original[]): string =>
-  `[${originals.map(({ path, text }) => `[${JSON.stringify(path)},${JSON.stringify(text)},${text}]`).join(',')}]`
+export const unquoteNumber = (quoted: string): string =>
+  (JSON.parse(quoted) as { $number: string }).$number.replace(/^(-?)0+(?=\d)/, '$1')
 
 interface ReturnedOriginal extends Original {
   /** Minified. */
@@ -95,14 +78,14 @@ export class OriginalLiterals {
       )
     const original = group?.unused.pop()
     if (original !== undefined) return original.text
-    if (isQuoted) return (JSON.parse(text) as { $number: string }).$number.replace(/^(-?)0+(?=\d)/, '$1')
+    if (isQuoted) return unquoteNumber(text)
     this.#others.push({ path, text })
     return undefined
   }
 
   /** Call it after the last `restore`. */
   assertNoneRounded(): void {
-    const numbers = this.#all.filter(it => number.test(it.text))
+    const numbers = this.#all.filter(it => numberLiteral.test(it.text))
     const unused = new Set([...this.#groups.values()].flatMap(it => it.unused))
     const rounded = numbers.filter(it => it.isRewritten && normalizeNumber(it.copy) !== normalizeNumber(it.text))
     // A rounded fraction may be as common as 1, so it only counts if it has left its own path.
@@ -152,7 +135,7 @@ function parseOriginal(json: string): ReturnedOriginal {
 }
 
 /** Whether a large number is what a tool prints after rounding. Any other has digits that no double would give, so it is exact. */
-function isPrintedDouble(token: string): boolean {
+export function isPrintedDouble(token: string): boolean {
   const double = Number(token)
   if (!isLarge(token) || !Number.isFinite(double)) return false
   return [String(double), double.toPrecision(17), String(BigInt(double))].map(normalizeNumber).includes(normalizeNumber(token))
@@ -162,7 +145,7 @@ function isPrintedDouble(token: string): boolean {
 const isRoundedInteger = (token: string): boolean => /^-?\d{15,16}[1-9]0*$/.test(token) && isPrintedDouble(token)
 
 /** Gives equal numbers the same text. Anything else is returned as it is. */
-function normalizeNumber(token: string): string {
+export function normalizeNumber(token: string): string {
   const [, sign, whole, fraction = '', exponent = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? []
   if (whole === undefined) return token
   const digits = (whole + fraction).replace(/^0+/, '')
@@ -173,7 +156,7 @@ function normalizeNumber(token: string): string {
 type Replace = (path: string, text: string) => string | undefined
 
 /** Offers each scalar and each `{"$number": …}` of valid JSON to `replace`, and each object or array that is kept whole to `replaceWhole`. */
-function replaceLiterals(rootPath: string, json: string, replace: Replace, replaceWhole?: Replace): string {
+export function replaceLiterals(rootPath: string, json: string, replace: Replace, replaceWhole?: Replace): string {
   const open: { readonly path: string; readonly isObject: boolean }[] = []
   let path = rootPath
   let expectsName = false

@@ -13,18 +13,18 @@ import { toBuffer } from '../../formats/decoders/value-text.ts'
 import { isCompactJson } from '../../formats/json/json-bytes.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { describeLine, describePart, type PartDescription } from '../../records/browse/describe-line.ts'
-import type { LineDecoding } from '../../records/browse/line-decoding.ts'
-import { formatOriginals, headerPath, listOriginals, type Original } from '../../records/browse/original-literals.ts'
+import { detectEscapes, formatSpelling, numberMarker, protectNumbers, type Spelling } from '../../records/browse/editable-json.ts'
 import { base64Mark } from '../csv-text.ts'
 import type { LineBuffer } from './line-buffer.ts'
 import { csvText } from '../../shared/csv/csv-cell.ts'
 
-/** `editable` is `jsonl` for a pipe. Each of its lines has `originals`, so that an import also checks the numbers that an edit adds. */
+/** `editable` is `jsonl` that survives a tool such as jq. */
 export type LineFormat = 'jsonl' | 'editable' | 'csv' | 'raw'
 
 const openBrace = 0x7b
 const openBracket = 0x5b
 const quote = 0x22
+const dollar = 0x24
 const backslash = 0x5c
 const firstPrintable = 0x20
 const lastPrintable = 0x7e
@@ -74,39 +74,31 @@ function writePosition(out: LineBuffer, partition: number, { offset, timestampMs
 
 /** Writes JSON values as JSON with all digits, and other values as text. Bytes without a decoder become `{"$base64": …}`. */
 function writeJsonLine(out: LineBuffer, partition: number, record: LogRecord, decoding: Decoding, format: LineFormat): void {
-  const originals: Original[][] = []
+  const writePart = format === 'editable' ? writeEditableJson : writeJson
   writePosition(out, partition, record)
   out.ascii(',"key":')
-  const key = writeJson(out, 'key', record.key, record, decoding, originals)
+  const key = writePart(out, 'key', record.key, record, decoding)
   out.ascii(',"value":')
-  const value = writeJson(out, 'value', record.value, record, decoding, originals)
+  const value: WrittenPart | undefined = writePart(out, 'value', record.value, record, decoding)
   out.ascii(',"headers":[')
   let headers: (PartDescription | undefined)[] | undefined
   for (const [index, header] of record.headers.entries()) {
     out.text(`${index === 0 ? '' : ','}[${JSON.stringify(header.name)},`)
-    const description = writeJson(out, 'header', header.value, record, decoding, originals)
+    const description = writePart(out, 'header', header.value, record, decoding)
     if (description !== undefined) (headers ??= [])[index] = description
     out.ascii(']')
   }
   const lineDecoding = describeLine(record, key, value, headers)
-  if (format === 'editable' || originals.length > 0) out.text(`],${formatWithOriginals(lineDecoding, originals.flat())}}\n`)
-  else if (lineDecoding === undefined) out.ascii(']}\n')
+  if (format === 'editable') {
+    const { decodedAs = {}, ...envelopes } = lineDecoding ?? {}
+    const spelling = formatSpelling(value?.spelling ?? {})
+    out.text(`],${listMembers(envelopes)}"decodedAs":{${listMembers(decodedAs)}"spelling":${spelling}}}\n`)
+  } else if (lineDecoding === undefined) out.ascii(']}\n')
   else out.text(`],${JSON.stringify(lineDecoding).slice(1)}\n`)
 }
 
-/** Returns the members without braces. `JSON.stringify` could not write the originals, whose numbers must keep their spelling. */
-function formatWithOriginals(lineDecoding: LineDecoding | undefined, originals: readonly Original[]): string {
-  const { decodedAs = {}, ...envelopes } = lineDecoding ?? {}
-  const listMembers = (object: object) => JSON.stringify(object).slice(1, -1).replace(/.$/s, '$&,')
-  return `${listMembers(envelopes)}"decodedAs":{${listMembers(decodedAs)}"originals":${formatOriginals(originals)}}`
-}
-
-const partPaths = { key: '.key', value: '.value', header: headerPath } as const
-
-function addOriginals(originals: Original[][], part: Part, json: string): void {
-  const found = listOriginals(partPaths[part], json)
-  if (found.length > 0) originals.push(found)
-}
+/** Returns the members without braces, and with a comma after each. */
+const listMembers = (object: object): string => JSON.stringify(object).slice(1, -1).replace(/.$/s, '$&,')
 
 /** Whether the bytes are in a format such as Avro, as opposed to being text already. */
 const needsDecoder = (part: Part, bytes: Uint8Array, decoding: Decoding, record: LogRecord): boolean =>
@@ -119,28 +111,73 @@ function writeJson(
   bytes: Uint8Array | null,
   record: LogRecord,
   decoding: Decoding,
-  originals: Original[][],
 ): PartDescription | undefined {
   if (bytes === null) return void out.ascii('null')
   const isText = !needsDecoder(part, bytes, decoding, record)
-  if (isText && canCopyAsJson(bytes)) {
-    addOriginals(originals, part, toBuffer(bytes).toString())
-    return void out.bytes(bytes)
-  }
+  if (isText && canCopyAsJson(bytes)) return void out.bytes(bytes)
   if (isText && isPlainText(bytes)) return void writeInQuotes(out, bytes)
   const text = decodeText(part, bytes, decoding, record)
-  if (text === undefined) return void out.text(`{"$base64":"${toBuffer(bytes).toString('base64')}"}`)
-  // Text that looks like the `$base64` marker is quoted, so that an import does not decode it.
-  const isDocument = /^[{[]/.test(text) && !/^\{\s*"\$base64"/.test(text) && isJson(text)
+  if (text === undefined) return void writeBase64Object(out, bytes)
+  const isDocument = isJsonDocument(text)
   // An import keeps the spaces inside a key or value.
   const keepsSpaces = isText && part !== 'header' && !/[\r\n]|\s$/.test(text)
   const written = isDocument && !keepsSpaces ? minifyJson(text) : text
-  if (isDocument) addOriginals(originals, part, written)
   out.text(isDocument ? written : JSON.stringify(written))
   return isText && written === text ? undefined : describePart({ part, bytes, text: written, record, decoding })
 }
 
-const canCopyAsJson = (bytes: Uint8Array): boolean => isCompactJson(bytes) && isUtf8(bytes) && !startsLikeBase64Object(bytes)
+interface WrittenPart extends PartDescription {
+  readonly spelling?: Spelling
+}
+
+function writeEditableJson(
+  out: LineBuffer,
+  part: Part,
+  bytes: Uint8Array | null,
+  record: LogRecord,
+  decoding: Decoding,
+): WrittenPart | undefined {
+  if (bytes === null) return void out.ascii('null')
+  const isText = !needsDecoder(part, bytes, decoding, record)
+  if (isText && isPlainText(bytes)) return void writeInQuotes(out, bytes)
+  const isCompact = isText && canCopyAsJson(bytes)
+  const text = isCompact ? toBuffer(bytes).toString() : decodeText(part, bytes, decoding, record)
+  if (text === undefined) return void writeBase64Object(out, bytes)
+  const isDocument = isCompact || isJsonDocument(text)
+  const written = isDocument && !isCompact ? minifyJson(text) : text
+  const description = isText && written === text ? undefined : describePart({ part, bytes, text: written, record, decoding })
+  if (!isDocument) {
+    // Text with fields is never replaced by its bytes, because deleting a field would then silently do nothing.
+    const needsBytes = description?.decodedAs === 'lossy' && description.envelope === undefined && !/^[{[]/.test(text)
+    if (needsBytes) return void writeBase64Object(out, bytes)
+    out.text(JSON.stringify(text))
+    return description ?? (text.includes(numberMarker) ? { decodedAs: 'text' } : undefined)
+  }
+  const { json, numbers } = protectNumbers(written)
+  if (part !== 'value') {
+    // A key or header identifies something, so one that a tool would change at all becomes a string.
+    const isStable = numbers === undefined && JSON.stringify(JSON.parse(json)) === json
+    out.text(isStable ? json : JSON.stringify(written))
+    return description
+  }
+  out.text(json)
+  const escapes = isText || description?.envelope?.format === 'JSON' ? detectEscapes(written) : undefined
+  return numbers === undefined && escapes === undefined ? description : { ...description, spelling: { numbers, escapes } }
+}
+
+function writeBase64Object(out: LineBuffer, bytes: Uint8Array): void {
+  out.text(`{"$base64":${formatBase64(bytes)}}`)
+}
+
+/** JSON that looks like a `$base64` or `$number` marker is written as a string, so that an import does not decode it. */
+const isJsonDocument = (text: string): boolean =>
+  /^[{[]/.test(text) && !/^\{\s*"\$base64"/.test(text) && !text.includes(numberMarker) && isJson(text)
+
+const canCopyAsJson = (bytes: Uint8Array): boolean =>
+  isCompactJson(bytes) &&
+  isUtf8(bytes) &&
+  !startsLikeBase64Object(bytes) &&
+  !(bytes.includes(dollar) && toBuffer(bytes).includes(numberMarker))
 
 function writeInQuotes(out: LineBuffer, bytes: Uint8Array): void {
   out.ascii('"')

@@ -4,7 +4,7 @@ import type { z } from 'zod'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { applySpacing, type DecodedAs, decodedParts, reverseDecoder } from '../../records/browse/line-decoding.ts'
-import type { TextWithEnvelope } from '../../records/produce/write-check/exported-envelopes.ts'
+import type { ByteCheck, TextWithEnvelope } from '../../records/produce/write-check/exported-envelopes.ts'
 import { tryParseJson } from '../../shared/json/try-parse-json.ts'
 import { base64Bytes, type ImportedHeader, type ImportedRecord, utf8 } from '../imported-record.ts'
 import type { ImportedFields } from './known-fields.ts'
@@ -39,7 +39,7 @@ export function restoreRecord(record: ImportedRecord, members: DecodingMembers, 
       envelopes: {
         key: key.envelope,
         value: value.envelope,
-        originalCrcs: { key: key.originalCrc, value: value.originalCrc },
+        byteChecks: { key: key.byteCheck, value: value.byteCheck },
         alternatives: { key: key.alternative, value: value.alternative },
       },
     }),
@@ -55,7 +55,7 @@ function parseDecodedParts(json: string): z.infer<typeof decodedParts> {
 interface RestoredPart {
   readonly bytes: Uint8Array | null
   readonly envelope?: string | undefined
-  readonly originalCrc?: number | undefined
+  readonly byteCheck?: ByteCheck | undefined
   readonly alternative?: TextWithEnvelope | undefined
 }
 
@@ -69,6 +69,12 @@ function restorePart(
   if (decodedAs === undefined) return { bytes: printed, envelope }
   const text = Buffer.from(printed).toString()
   const reject = (problem: string) => new Error(`${problem}. To write its text as it is, remove it from “decodedAs”`)
+  if (decodedAs === 'lossy') {
+    if (envelope !== undefined) return { bytes: printed, envelope, byteCheck: decodedAs }
+    throw reject(
+      `the line lacks the bytes of the ${name}, whose text cannot be encoded again. Print the record with browse --editable, or if that is rejected too, copy it or export it as raw`,
+    )
+  }
   if (typeof decodedAs === 'string')
     try {
       const bytes = reverseDecoder(decodedAs, text, `the ${name}`)
@@ -77,10 +83,11 @@ function restorePart(
     } catch (error) {
       throw error instanceof FailureError ? reject(error.failure.message) : error
     }
-  if ('spacing' in decodedAs) return { bytes: utf8(applySpacing(text, decodedAs.spacing)) }
+  if ('spacing' in decodedAs) return { bytes: utf8(applySpacing(text, decodedAs.spacing)), envelope }
+  if ('prefix' in decodedAs) return { bytes: printed, envelope, byteCheck: decodedAs }
   const isUnedited = crc32(text) === decodedAs.textCrc
   if ('bytesCrc' in decodedAs && envelope !== undefined)
-    return { bytes: printed, envelope, originalCrc: isUnedited ? decodedAs.bytesCrc : undefined }
+    return { bytes: printed, envelope, byteCheck: isUnedited ? decodedAs.bytesCrc : undefined }
   if ('bytesCrc' in decodedAs) throw reject(`the ${name} was decoded with a schema that the line no longer names`)
   // Without its checksum, nothing could tell whether the target's registry has the same schema under that id.
   const alternative = envelope?.includes('"schemaCrc"') ? { text, envelope } : undefined

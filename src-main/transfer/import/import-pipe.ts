@@ -164,11 +164,11 @@ type Envelopes = NonNullable<CandidateRecord['envelopes']>
 
 /** For a part that is replaced. It keeps its schema, but nothing that would restore its old content. */
 function withoutOriginal(envelopes: Envelopes, part: 'key' | 'value'): Envelopes {
-  const { alternatives, originalCrcs } = envelopes
+  const { alternatives, byteChecks } = envelopes
   return {
     ...envelopes,
     [part]: envelopes[part] ?? alternatives?.[part]?.envelope,
-    originalCrcs: { key: originalCrcs?.key, value: originalCrcs?.value, [part]: undefined },
+    byteChecks: { key: byteChecks?.key, value: byteChecks?.value, [part]: undefined },
     alternatives: { key: alternatives?.key, value: alternatives?.value, [part]: undefined },
   }
 }

@@ -4,8 +4,10 @@
 // `fields` says which member holds each part of the record, and has null for a part that the file lacks. For the example above, that is
 // `{ key: 'key', value: { field: 'value' }, headers: null, … }`. If no member holds the value, `fields.value` is 'whole' or 'none'.
 import { decodeUtf8 } from '../../base/files/utf8-text.ts'
+import { toBuffer } from '../../formats/decoders/value-text.ts'
 import { backslash, quote } from '../../formats/json/json-bytes.ts'
 import { JsonMembers } from '../../formats/json/json-members.ts'
+import { numberMarker, restoreSpelling, unquoteNumbers } from '../../records/browse/editable-json.ts'
 import { deriveEnvelope, hasChecksums } from '../../records/browse/line-decoding.ts'
 import { OriginalLiterals } from '../../records/browse/original-literals.ts'
 import { isObject } from '../../shared/json/is-object.ts'
@@ -34,7 +36,7 @@ const copyMembers = (members: JsonMemberTexts): Map<string, string> =>
 export function parseExportedRecord(line: JsonMemberTexts, fields: ImportedFields, timeOptions: TimesOfFile): ImportedRecord {
   rejectKcatErrors(line)
   rejectIncompleteLine(line)
-  const members = withOriginalLiterals(line)
+  const members = restoreLiterals(line)
   const record = readRecord(members, fields, timeOptions)
   return restoreRecord(record, withImpliedEnvelopes(members), fields)
 }
@@ -48,18 +50,49 @@ function rejectIncompleteLine(members: JsonMemberTexts): void {
     throw new Error(`the line lacks the original bytes of ${reformatted}. Export the records again, or remove “reformatted”`)
 }
 
-export function findOriginals(members: JsonMemberTexts): string | undefined {
+/** `spelling` marks a line of `browse --editable`, and `originals` one of 0.8.0. */
+export function findLiterals(members: JsonMemberTexts, name: 'spelling' | 'originals'): string | undefined {
   const decodedAs = members.get('decodedAs')
-  return decodedAs?.includes('"originals"') ? splitChildren(decodedAs).get('originals') : undefined
+  return decodedAs?.includes(`"${name}"`) ? splitChildren(decodedAs).get(name) : undefined
 }
 
-/** Undoes what a tool such as jq has done to the numbers that were not edited. */
-function withOriginalLiterals(members: JsonMemberTexts): JsonMemberTexts {
-  const originalsJson = findOriginals(members)
-  if (originalsJson === undefined) return members
+const partNames = ['key', 'value', 'headers']
+
+/** Undoes what a tool such as jq has done to the literals that were not edited, and unwraps each `$number`. */
+function restoreLiterals(members: JsonMemberTexts): JsonMemberTexts {
+  const originals = findLiterals(members, 'originals')
+  if (originals !== undefined) return restoreOriginals(members, originals)
+  const spelling = findLiterals(members, 'spelling')
+  // An edit such as `{key, value}` drops `decodedAs`, but keeps the protected numbers.
+  if (spelling === undefined && !partNames.some(name => hasNumberMarker(members, name))) return members
+  const restored = copyMembers(members)
+  for (const name of partNames) {
+    const json = members.get(name)
+    if (json === undefined) continue
+    if (spelling !== undefined) rejectNumberInText(members, name, json)
+    restored.set(name, unquoteNumbers(spelling === undefined ? json : restoreSpelling(name, json, spelling)))
+  }
+  return restored
+}
+
+function hasNumberMarker(members: JsonMemberTexts, name: string): boolean {
+  const bytes = members instanceof JsonMembers ? members.getBytes(name) : undefined
+  return bytes === undefined ? members.get(name)?.includes(numberMarker) === true : includesNumberMarker(bytes)
+}
+
+const numberMarkerBytes = Buffer.from(numberMarker)
+const includesNumberMarker = (bytes: Uint8Array): boolean => toBuffer(bytes).includes(numberMarkerBytes)
+
+/** jq's `tostring` and string interpolation print the whole marker. */
+function rejectNumberInText(members: JsonMemberTexts, name: string, json: string): void {
+  if (!json.includes(String.raw`{\"$number\":`) || splitChildren(members.get('decodedAs') ?? '').get(name) === '"text"') return
+  throw new Error(`.${name} has {"$number": …} inside a string. Take only its digits, as in .value.id["$number"]`)
+}
+
+function restoreOriginals(members: JsonMemberTexts, originalsJson: string): JsonMemberTexts {
   const originals = new OriginalLiterals(originalsJson)
   const restored = copyMembers(members)
-  for (const name of ['key', 'value', 'headers']) {
+  for (const name of partNames) {
     const json = members.get(name)
     // A pretty-printed part is minified first, because that would remove the spaces of a restored one.
     if (json !== undefined) restored.set(name, originals.restore(name, toSingleLine(json)))
@@ -98,7 +131,9 @@ export function parseWholeValue(
   fields: ImportedFields,
   timeOptions: TimesOfFile,
 ): ImportedRecord {
-  const value = json.spansLines === true ? utf8(minifyJson(decodeUtf8(json.utf8))) : json.utf8
+  const compact = json.spansLines === true ? utf8(minifyJson(decodeUtf8(json.utf8))) : json.utf8
+  // `jq .value` keeps the protected numbers of an editable line.
+  const value = includesNumberMarker(compact) ? utf8(unquoteNumbers(decodeUtf8(compact))) : compact
   return readRecord(members ?? noMembers, fields, timeOptions, value)
 }
 

@@ -15,7 +15,7 @@ import {
 import { isJson, splitChildren } from '../../shared/json/json-scanner.ts'
 import type { InputPipe } from './input-pipe.ts'
 import { createJsonParser, listFieldNames, matchExportNames } from './json-file.ts'
-import { findOriginals } from './json-record.ts'
+import { findLiterals } from './json-record.ts'
 import { type JsonValue, readFirstCharacters, readJsonValues } from './json-values.ts'
 import { type ImportedFields, isBase64Name } from './known-fields.ts'
 import { openLineRecords } from './open-record-file.ts'
@@ -114,15 +114,15 @@ function createRoundingCheck(): RoundingCheck {
   }
 }
 
-/** Returns a number that looks rounded, unless the line's originals or checksums vouch for it. */
+/** Returns a number that looks rounded, unless the line is editable, or has checksums that vouch for it. */
 function findUnprotectedNumber(text: string, fields: ImportedFields, { record }: ReadRecord): Original | undefined {
   if (fields.value === 'whole') return findRoundedNumber('', text)
   const members = splitChildren(text)
-  if (findOriginals(members) !== undefined) return undefined
-  const crcs = record.envelopes?.originalCrcs
+  if ((findLiterals(members, 'spelling') ?? findLiterals(members, 'originals')) !== undefined) return undefined
+  const checks = record.envelopes?.byteChecks
   const names = [
-    crcs?.key === undefined ? fields.key : null,
-    crcs?.value === undefined && fields.value !== 'none' ? fields.value.field : null,
+    typeof checks?.key !== 'number' ? fields.key : null,
+    typeof checks?.value !== 'number' && fields.value !== 'none' ? fields.value.field : null,
     fields.headers,
   ]
   return names.flatMap(name => (name === null ? [] : (findRoundedNumber(`.${name}`, members.get(name) ?? '') ?? [])))[0]

@@ -39,7 +39,8 @@ function formatBytesAsJson(bytes: Uint8Array | null): string {
   if (bytes === null) return 'null'
   const text = exactText(bytes)
   if (text === undefined) return `{"$base64": "${base64Of(bytes)}"}`
-  return isJsonDocument(text) ? text.trim() : JSON.stringify(text)
+  // An import would take a `$number` for a protected number.
+  return isJsonDocument(text) && !text.includes('"$number"') ? text.trim() : JSON.stringify(text)
 }
 
 /** Like `recordEnvelope`, with the position and timestamp from `detail`, and the key, value and headers from `bytes`. */

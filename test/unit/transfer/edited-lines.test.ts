@@ -1,13 +1,15 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
+import { formatRecord } from '../../../src-main/records/browse/browse-records.ts'
 import { replaceNumbers } from '../../../src-main/shared/json/json-scanner.ts'
 import { LineBuffer } from '../../../src-main/transfer/export/line-buffer.ts'
 import { type LineFormat, writeRecordLine } from '../../../src-main/transfer/export/record-line.ts'
-import { readText } from './imported-text.ts'
+import { pairsOf, readText } from './imported-text.ts'
 
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
 const id = '1234567890123456789'
+const position = { offset: 0, timestampMs: 0, timestampType: 'create', transaction: null, control: null } as const
 const undecodable = Uint8Array.of(0, 0, 0, 0, 99, 0x80)
 
 interface Parts {
@@ -23,8 +25,7 @@ function print({ key = 'k', value, headers = [] }: Parts, format: LineFormat = '
     value: Buffer.from(value),
     headers: headers.map(it => ({ name: 'h', value: Buffer.from(it) })),
   }
-  const record = { ...parts, offset: 0, timestampMs: 0, timestampType: 'create', transaction: null, control: null } as const
-  writeRecordLine(out, format, 0, record, decoding)
+  writeRecordLine(out, format, 0, { ...parts, ...position }, decoding)
   return out.take().toString()
 }
 
@@ -58,51 +59,101 @@ const numberText = fc.oneof(
   fc.stringMatching(/^-?(0|[1-9]\d{0,20})(\.\d{1,22})?([eE][+-]?\d{1,2})?$/),
   fc.constantFrom('1', '1.0', '1.10', '1e2', '100', '0', '-0', '0.00001', '1e999'),
 )
-const document = fc.tuple(numberText, numberText, numberText, numberText).map(([a, b, c, d]) => ({
-  json: `{"a":${a},"b":{"a":${b}},"list":[${c},${d}],"note":"old"}`,
-  // Rounding makes these indistinguishable, so that nothing could tell whether they were swapped.
-  mayCollide: Number(c) === Number(d) && c !== d,
-}))
+const document = fc
+  .tuple(numberText, numberText, numberText, numberText, fc.constantFrom('', ' '))
+  .map(([a, b, c, d, space]) => `{"a":${space}${a},"b":{"a":${b}},${space}"list":[${c},${d}],"note":"old"}`)
 
-it('restores every unedited number after a tool has rounded it', async () => {
-  const formats = fc.constantFrom('editable', 'jsonl')
-  const property = fc.asyncProperty(document, document, document, formats, async (key, value, header, format) => {
-    const parts = { key: key.json, value: value.json, headers: [header.json, 'text'] }
-    const result = await read(editRounding(print(parts, format), line => (line.value['note'] = 'new')))
-    if (typeof result === 'string' && value.mayCollide) expect(result).toContain('have all been rounded')
-    else expect(result).toEqual({ ...parts, value: value.json.replace('old', 'new') })
+it('restores every unedited number after a tool has printed it again', async () => {
+  const property = fc.asyncProperty(document, document, document, async (key, value, header) => {
+    const parts = { key, value, headers: [header, 'text'] }
+    expect(await read(print(parts))).toEqual(parts)
+    const result = await read(editRounding(print(parts), line => (line.value['note'] = 'new')))
+    expect(result).toEqual({ ...parts, value: value.replace('old', 'new') })
   })
   await fc.assert(property, { numRuns: 300 })
 })
 
-it('writes a number that was changed in an editor, however close it is to the original', async () => {
-  const line = print({ value: `{"id":${id},"total":1.0}` }).replace(
-    `{"id":${id},"total":1.0}`,
-    '{"id":1234567890123456790,"total":1}',
+it('protects only the numbers whose value would change, and keeps trailing zeros when other fields come and go', async () => {
+  const line = print({ value: `{"id":${id},"price":19.99,"salary":85000.50,"rate":1.0E-5,"mass":6.02e23}` })
+  expect(line).toContain(`"value":{"id":{"$number":"${id}"},"price":19.99,"salary":85000.50,"rate":1.0E-5,"mass":6.02e23}`)
+  const edited = editRounding(line, it => (it.value = { count: 2, salary: it.value['salary'], copy: it.value['id'] }))
+  expect(await read(edited)).toMatchObject({ value: `{"count":2,"salary":85000.50,"copy":${id}}` })
+})
+
+it('unwraps protected numbers in a line that has lost its other members', async () => {
+  const { key, value } = JSON.parse(print({ value: `{"order":${id}}` })) as Line
+  expect(await read(JSON.stringify({ key, value }))).toMatchObject({ value: `{"order":${id}}` })
+  const fields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null } as const
+  expect(pairsOf(await readText(JSON.stringify(value), 'json', { fields }))).toEqual([[null, `{"order":${id}}`]])
+})
+
+const secrets = fc.oneof(
+  fc.bigInt(10n ** 17n, 10n ** 19n).map(String),
+  fc.stringMatching(/^[1-9]\d{4,6}\.\d{2}0$/),
+  fc.stringMatching(/^"[a-z]{8}@example\.org"$/),
+  fc.stringMatching(/^\{"[a-z]{8}@example\.org":1\.50\}$/),
+)
+const wrappers = {
+  auto: (json: string) => Buffer.from(json),
+  'base64>json': (json: string) => Buffer.from(btoa(json)),
+}
+
+it.each(['editable', 'jsonl', 'json'] as const)('keeps nothing of a field that is deleted from a line of %s', format => {
+  const printWithout = (secret: string, part: 'key' | 'value' | 'header', decoder: keyof typeof wrappers, space: string) => {
+    const bytes = wrappers[part === 'header' ? 'auto' : decoder](`{"secret":${space}${secret},"kept":1}`)
+    const record = {
+      ...position,
+      key: part === 'key' ? bytes : null,
+      value: part === 'value' ? bytes : null,
+      headers: part === 'header' ? [{ name: 'h', value: bytes }] : [],
+    }
+    const chosen = newDecoding({ topic: 't', key: decoder, value: decoder })
+    const out = new LineBuffer(4_096)
+    if (format === 'json') out.text(formatRecord({ topic: 't', partition: 0, record }, chosen, true))
+    else writeRecordLine(out, format, 0, record, chosen)
+    const deleteSecret = (name: string, value: unknown): unknown => {
+      if (name === 'secret') return undefined
+      return typeof value === 'string' && value.startsWith('{') ? JSON.parse(value, deleteSecret) : value
+    }
+    return JSON.stringify(JSON.parse(out.take().toString(), deleteSecret))
+  }
+  const parts = fc.constantFrom('key', 'value', 'header')
+  const decoders = fc.constantFrom('auto', 'base64>json')
+  fc.assert(
+    fc.property(secrets, parts, decoders, fc.constantFrom('', ' '), (secret, ...options) => {
+      const line = printWithout(secret, ...options)
+      const decoded = (line.match(/[\w+/]{8,}/g) ?? []).flatMap(run => [Buffer.from(run, 'base64'), Buffer.from(run, 'hex')])
+      expect(line).toContain('"kept":1')
+      expect([line, ...decoded].join()).not.toContain(/[a-z]{8}@|\d{5,}/.exec(secret)?.[0])
+      // Another secret of the same shape leaves the same line, which rules out every other encoding, and checksums too.
+      const other = secret.replace(/^"[a-z]{8}/, '"someone1').replace(/^\d{3}/, '123')
+      expect(printWithout(other, ...options)).toBe(line)
+    }),
   )
+})
+
+it('restores the lines of 0.8.0', async () => {
+  const line = `{"key":"k","value":{"id":${id},"total":1.10},"headers":[],"decodedAs":{"key":{"base64":"YWI=","textCrc":140662621},"originals":[[".value.id","${id}",${id}],[".value.total","1.10",1.10]]}}`
+  expect(await read(editRounding(line))).toMatchObject({ key: 'ab', value: `{"id":${id},"total":1.10}` })
+  expect(await read(editRounding(line, it => (it.key = 'other')))).toContain('the key has been edited')
+})
+
+it('writes a number that was changed in an editor, however close it is to the original', async () => {
+  const line = print({ value: `{"id":${id},"total":1.0}` })
+    .replace(id, '1234567890123456790')
+    .replace('"total":1.0', '"total":1')
   expect(await read(line)).toMatchObject({ value: '{"id":1234567890123456790,"total":1}' })
 })
 
 it('restores the exponents that jq 1.7 respells', async () => {
   const value = '{"a":1e2,"b":0.0000001}'
-  const line = replaceNumbers(print({ value }), token => ({ '1e2': '1E+2', '0.0000001': '1E-7' })[token] ?? token)
+  const line = replaceNumbers(print({ value }), token => ({ '1.0e0': '1.0', '1e2': '1E+2', '0.0000001': '1E-7' })[token] ?? token)
   expect(await read(line)).toMatchObject({ value })
 })
 
-it.each<[string, (line: Line) => unknown, string]>([
-  ['copied to a field', line => (line.value['other'] = line.value['id']), `.value.other has a rounded form of ${id}`],
-  ['copied to the key', line => (line.key = line.value['id']), `.key has a rounded form of ${id}`],
-  ['in the text of the key', line => (line.key = `order-${line.value['id']}`), `.key has a rounded form of ${id}`],
-  ['in a header', line => line.headers.push(['id', String(line.value['id'])]), `has a rounded form of ${id}`],
-  ['in a value that became text', line => Object.assign(line, { value: JSON.stringify(line.value) }), 'has a rounded form'],
-  ['computed', line => (line.value['id'] = Number(id) + 5_000), 'may have been rounded'],
-])('rejects a rounded id that is %s', async (_name, edit, error) => {
-  expect(await read(editRounding(print({ value: `{"id":${id}}` }), edit))).toContain(error)
-})
-
-it('rejects a rounded negative id in a text', async () => {
-  const line = editRounding(print({ value: `{"id":-${id}}` }), it => (it.key = String(it.value['id'])))
-  expect(await read(line)).toContain(`.key has a rounded form of -${id}`)
+it('rejects a protected number that has become part of a string', async () => {
+  const line = editRounding(print({ value: `{"id":${id}}` }), it => (it.key = `order-${JSON.stringify(it.value['id'])}`))
+  expect(await read(line)).toContain('.key has {"$number": …} inside a string')
 })
 
 it('rejects a large number that an edit adds, unless it is quoted', async () => {
@@ -111,21 +162,18 @@ it('rejects a large number that an edit adds, unless it is quoted', async () => 
   expect(await read(editRounding(line, it => (it.value['id'] = { $number: id })))).toMatchObject({ value: `{"id":${id}}` })
 })
 
-it('rejects a long decimal that has been rounded and renamed', async () => {
-  const line = editRounding(print({ value: '{"a":0.12345678901234567890}' }), it => (it.value = { b: it.value['a'] }))
-  expect(await read(line)).toContain('{"$number":"0.12345678901234567890"}')
-})
-
-it('follows the elements of an array, unless rounding has made them equal', async () => {
-  const removeFirst = (line: Line) => (line.value['ids'] as unknown[]).shift()
-  const edit = (ids: string) => read(editRounding(print({ value: `{"ids":[${ids}]}` }), removeFirst))
-  expect(await edit(`7234567890123456789,${id}`)).toMatchObject({ value: `{"ids":[${id}]}` })
-  expect(await edit(`1234567890123456788,${id}`)).toContain('have all been rounded')
+it('rejects escapes that it cannot restore, but only after a tool has removed them', async () => {
+  const value = String.raw`{"a":"\u0041"}`
+  expect(await read(print({ value }))).toMatchObject({ value })
+  expect(await read(editRounding(print({ value })))).toContain('delete .decodedAs.spelling.escapes')
 })
 
 it.each<Parts>([
   { key: `{"city": "K\\u00f6ln", "id": ${id}, "1": 2}`, value: '{}', headers: ['{"url":"a\\/b"}', '{ "a": 1.0 }'] },
   { value: '{"a":{"$number":"5"}}' },
+  { value: String.raw`{"city": "K\u00f6ln", "total": 1.0}` },
+  { value: String.raw`{"url":"a\/b"}` },
+  { value: String.raw`{"a":"\u0022\u00D6\u002B\\","n":1.00000000000000000001e+5}` },
   { value: `{\n  "id": ${id}\n}` },
   { value: undecodable, headers: [Uint8Array.of(0xff, 0x00, 0x01)] },
 ])('keeps the bytes of an unedited line (%#)', async parts => {

@@ -54,7 +54,8 @@ describe('an export that is imported again', () => {
     await detected.prepare([exported])
     const text = chosen.compact('value', bytes)
     expect(detected.compact('value', bytes)).toBe(text)
-    for (const format of ['jsonl', 'csv'] as const) {
+    // Nothing encodes an int16, so only an editable line has its bytes.
+    for (const format of name === 'int16' ? (['editable'] as const) : (['editable', 'jsonl', 'csv'] as const)) {
       expect((await back(format, exported, detected)).value).toEqual(exported.value)
       expect((await back(format, exported, chosen)).value).toEqual(exported.value)
     }
@@ -176,11 +177,10 @@ describe('an edited line', () => {
     expect((await edit(exported, from, to)).refusal).toContain(problem)
   })
 
-  it('is not overridden by the original bytes that it carries', async () => {
+  it('is rejected if its text cannot be encoded, with a pointer to --editable', async () => {
     const exported = record(utf8(btoa('{"card":"4111"}')))
     const chain = newDecoding({ topic: 't', key: 'auto', value: 'base64>json' })
-    expect((await edit(exported, '4111', '4111', chain)).all[0]?.record.value).toEqual(exported.value)
-    expect((await edit(exported, '4111', '****', chain)).refusal).toContain('the value has been edited')
+    expect((await edit(exported, '4111', '****', chain)).refusal).toContain('browse --editable')
   })
 })
 

@@ -16,10 +16,12 @@ import { computeSchemaCrc } from '../../browse/line-decoding.ts'
 import { listSubjectTiers, toEncoding } from './candidate-encodings.ts'
 import type { EncodingLoader } from './encoding-loader.ts'
 
+/** What encoding a part with its original schema must give: bytes with this CRC-32, or with this prefix in hex. A lossy part never passes. */
+export type ByteCheck = number | { readonly prefix: string } | 'lossy'
+
 /** The envelopes of a line's key and value, as JSON. */
 export interface NamedSchemas extends Readonly<Record<'key' | 'value', string | undefined>> {
-  /** For an unedited part, the CRC-32 of the bytes from which it was decoded. */
-  readonly originalCrcs?: Readonly<Record<'key' | 'value', number | undefined>>
+  readonly byteChecks?: Readonly<Record<'key' | 'value', ByteCheck | undefined>>
   /** For a part whose original bytes the line has supplied. They only apply where their schema id means the same schema. */
   readonly alternatives?: Readonly<Record<'key' | 'value', TextWithEnvelope | undefined>>
 }

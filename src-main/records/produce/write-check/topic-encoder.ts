@@ -14,12 +14,13 @@ import { FailureError } from '../../../contract/failure.ts'
 import type { PartEncoding } from '../../../contract/views/records.ts'
 import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.ts'
 import { hasControlBytes } from '../../../formats/decoders/text.ts'
-import { splitChildren } from '../../../shared/json/json-scanner.ts'
+import { minifyJson, splitChildren } from '../../../shared/json/json-scanner.ts'
 import type { SerializedRecord } from '../encode-record.ts'
 import type { EncoderSources } from '../part-encoders.ts'
 import { listEncodingTiers, listSubjectTiers } from './candidate-encodings.ts'
 import { type EncodedText, EncodingLoader, findEncodingTypeName, type LoadedEncoding } from './encoding-loader.ts'
 import {
+  type ByteCheck,
   type EncodingChoice,
   ExportedEnvelopes,
   type NamedSchemas,
@@ -38,6 +39,21 @@ interface Attempts {
   readonly fittingTypes: readonly EncodedText[]
   /** If no type fits, the error of each encoding. */
   readonly mismatches: readonly unknown[]
+}
+
+function passesCheck(bytes: Uint8Array, check: ByteCheck): boolean {
+  if (typeof check !== 'object') return check === crc32(bytes)
+  return Buffer.from(check.prefix, 'hex').equals(bytes.subarray(0, check.prefix.length / 2))
+}
+
+/** The encoder of a JSON Schema removes white space, but a line restores that of its record. */
+function keepSpacing(encoded: EncodedText, text: string): EncodedText {
+  const isDocument = /^\s*[{[]/.test(text)
+  if (!isDocument || !/\s/.test(text)) return encoded
+  const payload = Buffer.from(minifyJson(text))
+  const prefixLength = encoded.bytes.length - payload.length
+  if (prefixLength < 0 || !payload.equals(encoded.bytes.subarray(prefixLength))) return encoded
+  return { ...encoded, bytes: Buffer.concat([encoded.bytes.subarray(0, prefixLength), Buffer.from(text)]) }
 }
 
 /** Encodes text as the topic's keys or values usually are. */
@@ -103,13 +119,14 @@ export class TopicEncoder {
     if (envelopeJson !== undefined && bytes !== null && isUtf8(bytes)) {
       const exportedText = decodeUtf8(bytes)
       const choice = yield* waitFor(this.#exportedEnvelopes.chooseEncoding(envelopeJson))
-      if (choice.kind !== 'known') return yield* this.#encodeWithTopicSchemas(exportedText, envelopeJson, choice.messageName)
-      const encoded = yield* this.#encodeWithLineSchema(exportedText, envelopeJson, choice.encoding)
-      const originalCrc = choice.isOriginalSchema && envelopes?.originalCrcs?.[this.#part]
-      if (originalCrc === undefined || originalCrc === crc32(encoded.bytes)) return encoded
+      if (choice.kind !== 'known')
+        return keepSpacing(yield* this.#encodeWithTopicSchemas(exportedText, envelopeJson, choice.messageName), exportedText)
+      const encoded = keepSpacing(yield* this.#encodeWithLineSchema(exportedText, envelopeJson, choice.encoding), exportedText)
+      const check = choice.isOriginalSchema && envelopes?.byteChecks?.[this.#part]
+      if (check === undefined || passesCheck(encoded.bytes, check)) return encoded
       throw badInput(
         `encoding the ${this.#part} does not give its original bytes, because its serializer has ordered or padded the fields differently`,
-        'Copy the records instead of importing them. To write it anyway, remove “decodedAs” from the line.',
+        `For the exact bytes, copy the record or export it as raw. To write the same fields anyway, as after an edit of browse --editable, delete .decodedAs.${this.#part} from the line.`,
       )
     }
     if (!isText(bytes)) return undefined
