@@ -138,7 +138,8 @@ function describeWithSchema(printed: KeyOrValue): PartDescription | undefined {
     // Text does not show everything, such as the order of Protobuf's fields or the blocks of an Avro array.
     if (!restores(bytes, () => framer.wrap(encodePayload(layout, text)))) {
       const hasPrefix = isSame(prefix, bytes.subarray(0, prefix.length))
-      const decodedAs = layout.format === 'json' && hasPrefix ? describeSpacing(bytes.subarray(prefix.length), text) : undefined
+      const decodedAs =
+        layout.format === 'json' && hasPrefix ? describeSpacing(bytes.subarray(prefix.length), minifyJson(text)) : undefined
       return decodedAs && { envelope, decodedAs }
     }
     // An import finds a schema through its subject, and clients number nested messages in two different ways.

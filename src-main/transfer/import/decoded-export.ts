@@ -83,8 +83,8 @@ function restorePart(
     } catch (error) {
       throw error instanceof FailureError ? reject(error.failure.message) : error
     }
-  if ('spacing' in decodedAs) return { bytes: utf8(applySpacing(text, decodedAs.spacing)), envelope }
-  if ('prefix' in decodedAs) return { bytes: printed, envelope, byteCheck: decodedAs }
+  if ('spacing' in decodedAs && envelope === undefined) return { bytes: utf8(applySpacing(text, decodedAs.spacing)) }
+  if ('spacing' in decodedAs || 'prefix' in decodedAs) return { bytes: printed, envelope, byteCheck: decodedAs }
   const isUnedited = crc32(text) === decodedAs.textCrc
   if ('bytesCrc' in decodedAs && envelope !== undefined)
     return { bytes: printed, envelope, byteCheck: isUnedited ? decodedAs.bytesCrc : undefined }

@@ -16,8 +16,8 @@ import { computeSchemaCrc } from '../../browse/line-decoding.ts'
 import { listSubjectTiers, toEncoding } from './candidate-encodings.ts'
 import type { EncodingLoader } from './encoding-loader.ts'
 
-/** What encoding a part with its original schema must give: bytes with this CRC-32, or with this prefix in hex. A lossy part never passes. */
-export type ByteCheck = number | { readonly prefix: string } | 'lossy'
+/** What a line says about a part's bytes: their CRC-32, their prefix in hex, the spacing of their JSON, or that its text cannot give them. */
+export type ByteCheck = number | { readonly prefix: string } | { readonly spacing: string } | 'lossy'
 
 /** The envelopes of a line's key and value, as JSON. */
 export interface NamedSchemas extends Readonly<Record<'key' | 'value', string | undefined>> {

@@ -15,6 +15,7 @@ import type { PartEncoding } from '../../../contract/views/records.ts'
 import { toSimpleName } from '../../../formats/decoders/schemas/write-envelope.ts'
 import { hasControlBytes } from '../../../formats/decoders/text.ts'
 import { minifyJson, splitChildren } from '../../../shared/json/json-scanner.ts'
+import { applySpacing } from '../../browse/line-decoding.ts'
 import type { SerializedRecord } from '../encode-record.ts'
 import type { EncoderSources } from '../part-encoders.ts'
 import { listEncodingTiers, listSubjectTiers } from './candidate-encodings.ts'
@@ -43,17 +44,17 @@ interface Attempts {
 
 function passesCheck(bytes: Uint8Array, check: ByteCheck): boolean {
   if (typeof check !== 'object') return check === crc32(bytes)
-  return Buffer.from(check.prefix, 'hex').equals(bytes.subarray(0, check.prefix.length / 2))
+  return 'spacing' in check || Buffer.from(check.prefix, 'hex').equals(bytes.subarray(0, check.prefix.length / 2))
 }
 
-/** The encoder of a JSON Schema removes white space, but a line restores that of its record. */
-function keepSpacing(encoded: EncodedText, text: string): EncodedText {
-  const isDocument = /^\s*[{[]/.test(text)
-  if (!isDocument || !/\s/.test(text)) return encoded
+/** The encoder of a JSON Schema removes white space, so this restores that of the line's record. */
+function restoreSpacing(encoded: EncodedText, text: string, check: ByteCheck | undefined): EncodedText {
+  if (typeof check !== 'object' || !('spacing' in check)) return encoded
   const payload = Buffer.from(minifyJson(text))
   const prefixLength = encoded.bytes.length - payload.length
   if (prefixLength < 0 || !payload.equals(encoded.bytes.subarray(prefixLength))) return encoded
-  return { ...encoded, bytes: Buffer.concat([encoded.bytes.subarray(0, prefixLength), Buffer.from(text)]) }
+  const spaced = Buffer.from(applySpacing(payload.toString(), check.spacing))
+  return { ...encoded, bytes: Buffer.concat([encoded.bytes.subarray(0, prefixLength), spaced]) }
 }
 
 /** Encodes text as the topic's keys or values usually are. */
@@ -119,11 +120,13 @@ export class TopicEncoder {
     if (envelopeJson !== undefined && bytes !== null && isUtf8(bytes)) {
       const exportedText = decodeUtf8(bytes)
       const choice = yield* waitFor(this.#exportedEnvelopes.chooseEncoding(envelopeJson))
-      if (choice.kind !== 'known')
-        return keepSpacing(yield* this.#encodeWithTopicSchemas(exportedText, envelopeJson, choice.messageName), exportedText)
-      const encoded = keepSpacing(yield* this.#encodeWithLineSchema(exportedText, envelopeJson, choice.encoding), exportedText)
-      const check = choice.isOriginalSchema && envelopes?.byteChecks?.[this.#part]
-      if (check === undefined || passesCheck(encoded.bytes, check)) return encoded
+      const encoded =
+        choice.kind === 'known'
+          ? yield* this.#encodeWithLineSchema(exportedText, envelopeJson, choice.encoding)
+          : yield* this.#encodeWithTopicSchemas(exportedText, envelopeJson, choice.messageName)
+      const check = envelopes?.byteChecks?.[this.#part]
+      const isChecked = choice.kind === 'known' && choice.isOriginalSchema === true && check !== undefined
+      if (!isChecked || passesCheck(encoded.bytes, check)) return restoreSpacing(encoded, exportedText, check)
       throw badInput(
         `encoding the ${this.#part} does not give its original bytes, because its serializer has ordered or padded the fields differently`,
         `For the exact bytes, copy the record or export it as raw. To write the same fields anyway, as after an edit of browse --editable, delete .decodedAs.${this.#part} from the line.`,
