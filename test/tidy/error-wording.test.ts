@@ -56,6 +56,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'src-main/startup/': beforeWindow,
   'src-main/transfer/browse/': onlyCommands,
   'src-main/transfer/import/pipe-reader.ts': onlyCommands,
+  'src-main/transfer/import/decoded-export.ts --editable': noControl,
   'src-renderer/features/access/acls/acl-format.ts': shownCommand,
   'src-renderer/features/access/commands.ts': shownCommand,
   'src-renderer/features/access/use-access.ts': shownCommand,

@@ -10,6 +10,7 @@ import type { ExportProgress } from '../../contract/views/transfer.ts'
 import { describeWriteSide } from './write-checks.ts'
 import type { DeadLetterReader } from '../../transfer/dead-letters/dead-letter-records.ts'
 import { findCustomHeadersProblem, openCustomHeaders, saveCustomHeaders } from '../../settings/dead-letter-headers.ts'
+import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import { findOpenDeadLetters } from '../../transfer/dead-letters/explain-dead-letter.ts'
 import { openJournal } from '../../transfer/dead-letters/open-journal.ts'
 import {
@@ -121,7 +122,7 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
     async 'deadLetters.findOpen'(request, { signal }) {
       const { client } = await sources.open(request.connection)
       const journalFolder = findFolder(request)
-      return await findOpenDeadLetters(request, {
+      return await findOpenDeadLetters(request, await fetchAllTopics(client, { signal }), {
         client,
         signal,
         journalFolder,

@@ -1,9 +1,9 @@
 // Completes the history of a dead-letter record, and of the record that failed: the cause, whether it was replayed, and how to replay it.
+import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { reasonOf } from '../../base/failures.ts'
 import type { DeadLetterSummary } from '../../contract/views/dead-letters.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
-import { fetchAllTopics } from '../../sampling/topics/all-topics.ts'
 import { findCustomHeadersProblem, type FindCustomHeaders } from '../../settings/dead-letter-headers.ts'
 import { type DeadLetterReader, fetchDeadLetters, findRecords, isSystemTopic } from './dead-letter-records.ts'
 import { type DeadLetterSearch, findDeadLetters } from './find-dead-letters.ts'
@@ -69,10 +69,10 @@ export async function addDeadLetterAccount(
 /** Returns the dead-letter records of an original that a replay would still send. */
 export async function findOpenDeadLetters(
   original: PartitionPosition,
+  cluster: ClusterMetadata,
   sources: Sources,
 ): Promise<(PartitionPosition & { readonly id: string })[]> {
   const { client, signal, findCustomHeaders } = sources
-  const cluster = await fetchAllTopics(client, { signal })
   const open = []
   for await (const [, record] of findRecords({ client, signal, topic: original.topic }, [original])) {
     if (record === undefined) break

@@ -286,13 +286,13 @@ export class ReplayPlanner {
 
 /** The write check advises those who write their own records. A replay can change only the target, unless the user edits it in the app. */
 function withReplayAdvice(rejection: Rejection): Rejection {
-  const { code, reason, problem, part, hint = '' } = rejection
+  const { code, reason, problem, part } = rejection
   const withHint = (advice: string) => new Rejection(code, reason, { problem, hint: advice, ...(part && { part }) })
   if (code === 'missing-key')
     return withHint('Replay to a topic that is not compacted, or add a key with “Edit and replay” in the app.')
   if (code === 'schema-rules')
     return withHint('Replay to another topic, or produce the record with your application’s serializer.')
-  const needsEdit = code === 'foreign-schema-id' || hint.startsWith('Correct the record')
+  const needsEdit = code === 'foreign-schema-id' || code === 'poison' || code === 'format-guess'
   return needsEdit ? withHint('Replay to another topic, or correct the record with “Edit and replay” in the app.') : rejection
 }
 

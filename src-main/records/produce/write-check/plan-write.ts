@@ -61,7 +61,8 @@ async function toErrorWithSchema(check: WriteCheck, rejection: Rejection): Promi
   if (part === undefined || (code !== 'poison' && code !== 'format-guess')) return rejection.toError()
   const { latest } = await check.usage.findSubject(part)
   const { failure } = rejection.toError()
-  return new FailureError(latest === undefined ? failure : { ...failure, hint: `${failure.hint} ${describeSchema(latest)}` })
+  const sentences = [rejection.hint, latest && describeSchema(latest)].filter(it => it !== undefined)
+  return new FailureError({ ...failure, hint: sentences.join(' ') })
 }
 
 /** A key that is to be generated is null if it has no schema. */

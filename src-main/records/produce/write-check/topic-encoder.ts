@@ -129,7 +129,7 @@ export class TopicEncoder {
       if (!isChecked || passesCheck(encoded.bytes, check)) return restoreSpacing(encoded, exportedText, check)
       throw badInput(
         `encoding the ${this.#part} does not give its original bytes, because its serializer has ordered or padded the fields differently`,
-        `For the exact bytes, copy the record or export it as raw. To write the same fields anyway, as after an edit of browse --editable, delete .decodedAs.${this.#part} from the line.`,
+        `For the exact bytes, copy the record or export it as raw. To write the same fields anyway, as after an edit, delete .decodedAs.${this.#part} from the line.`,
       )
     }
     if (!isText(bytes)) return undefined

@@ -73,7 +73,8 @@ export function testEverydayWork(startCluster: () => Promise<EverydayCluster>): 
   let stopWork: () => Promise<void>
   let agent: Agent
   const listFlags = (command: string) => [
-    ...['-b', cluster.bootstrap],
+    '-b',
+    cluster.bootstrap,
     ...(cluster.registryUrl === undefined || command === 'lag' ? [] : ['--registry', cluster.registryUrl]),
   ]
   beforeAll(async () => {
