@@ -137,15 +137,15 @@ describe('import', () => {
     const schema = JSON.stringify({ type: 'record', name: 'Person', fields: [{ name: 'name', type: 'string' }] })
     const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) }
     const { id } = (await (await fetch(`${registry}/subjects/people-value/versions`, request)).json()) as { id: number }
-    await cluster.createTopics(['invoices', 'people', 'empty'])
+    await cluster.createTopics(['invoices', 'people', 'unused'])
     await cluster.produce('invoices', [{ value: '{}' }])
     const value = Buffer.from([0, 0, 0, 0, id, 10, ...Buffer.from('INV-1')])
     const line = JSON.stringify({ partition: 0, offset: 0, keyBase64: null, valueBase64: value.toString('base64') })
     const run = (name: string, topic: string) => importText(`${name}.raw.jsonl`, line, topic, '--registry', registry)
     expect(await run('people-2026', 'invoices')).toEqual(failure('people-value'))
     expect(await run('export', 'people')).toMatchObject({ status: 0 })
-    expect(await run('export', 'empty')).toMatchObject({ status: 0 })
-    expect(await cluster.waitForRecords('empty', 1)).toMatchObject([{ value: value.toString() }])
+    expect(await run('export', 'unused')).toMatchObject({ status: 0 })
+    expect(await cluster.waitForRecords('unused', 1)).toMatchObject([{ value: value.toString() }])
   })
 })
 
@@ -226,9 +226,9 @@ describe('produce', () => {
     await cluster.createTopics([{ name: 'chosen', partitions: 2 }])
     const send = async (flags: string[], input = '') =>
       (await runCli(['produce', 'chosen', '-b', cluster.bootstrap, '--key', 'd', ...flags], input)).stdout
-    expect(await send(['--value', 'x'])).toContain('partition 1,')
-    expect(await send(['--value', 'x', '--partition', '0'])).toContain('partition 0,')
-    expect(await send(['--partition', '0'], '{"value":"x"}\n')).toContain('partition 0,')
+    expect(await send(['--value', 'x'])).toContain('chosen-1 @')
+    expect(await send(['--value', 'x', '--partition', '0'])).toContain('chosen-0 @')
+    expect(await send(['--partition', '0'], '{"value":"x"}\n')).toContain('chosen-0 @')
   })
 
   it('gives a printed record the current time, unless told to keep its own', async () => {

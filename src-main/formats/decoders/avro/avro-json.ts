@@ -63,7 +63,7 @@ export function avroJsonToBinary(type: AvroType, payload: Uint8Array): Uint8Arra
 /** The text that another tool has printed, and its parts that may show whether it is in this encoding. */
 export interface PrintedAvro {
   readonly text: string
-  readonly tags: { readonly union: AvroUnion; readonly index: number }[]
+  hasTaggedUnion: boolean
   readonly byteStrings: { readonly type: AvroType; readonly text: string }[]
 }
 
@@ -75,7 +75,7 @@ export function parsePrintedAvro(type: AvroType, text: string): PrintedAvro & { 
   const root = parseJsonTree(text)
   if (root === undefined) throw new DecodeError('it is not JSON')
   const out = new AvroOutput()
-  const printed: PrintedAvro = { text, tags: [], byteStrings: [] }
+  const printed: PrintedAvro = { text, hasTaggedUnion: false, byteStrings: [] }
   write(type, root, { out, printed })
   return { ...printed, binary: out.written() }
 }
@@ -147,7 +147,7 @@ function writeUnion(union: AvroUnion, node: JsonTreeNode, writer: Writer): void 
   const branch = branches[index]
   if (branch === undefined)
     throw new DecodeError(`${describeValue(node, writer)} must name one of the types ${branches.map(branchName).join(', ')}`)
-  if (member !== undefined) writer.printed?.tags.push({ union, index })
+  if (member !== undefined && writer.printed !== undefined) writer.printed.hasTaggedUnion = true
   writer.out.long(index)
   write(branch, member?.value ?? node, writer)
 }

@@ -6,7 +6,6 @@ import { DecodeError, SchemaMismatch } from '../decoder.ts'
 import { parseDecimalDigits } from './avro-decimal.ts'
 import { parsePrintedAvro, type PrintedAvro } from './avro-json.ts'
 import { type AvroType, branchName, shortNameOf } from './avro-type.ts'
-import { createBranchNaming } from './avro-union.ts'
 import { writeAvro } from './avro-write.ts'
 
 /** What one text shows about the notation of its input. */
@@ -18,7 +17,7 @@ export interface NotationEvidence {
    * - `avro-or-typo`: only Avro's encoding reads it, but that would also read a mistake such as "n/a" as a decimal.
    */
   readonly fits: 'own' | 'avro' | 'same' | 'both' | 'avro-or-typo'
-  /** Whether it has tagged unions, other than those that we print ourselves. */
+  /** Whether it has tagged unions, unless its bytes are all written as ours are, like `0x1f`. */
   readonly hasTags: boolean
   /** Says how the notations differ, as in `"12" is 125.94 in Avro’s JSON encoding`. */
   readonly example: string
@@ -76,17 +75,15 @@ export function tryEncoding<Result>(encode: () => Result): Result | DecodeError 
   }
 }
 
-const findNaming = oncePer(createBranchNaming)
-
 /** Returns undefined if the text fits the type in neither notation. */
 export function findNotationEvidence(type: AvroType, text: string): NotationEvidence | undefined {
   const own = tryEncoding(() => writeAvro(type, text))
   const printed = tryEncoding(() => parsePrintedAvro(type, text))
   if (printed instanceof DecodeError || printed.byteStrings.some(it => showBytes(it) === undefined))
     return own instanceof DecodeError ? undefined : { fits: 'own', hasTags: false, example: '' }
-  const { tags, byteStrings, binary } = printed
+  const { hasTaggedUnion, byteStrings, binary } = printed
   const foreignStrings = byteStrings.filter(it => bytesOfHexLiteral(it.text) === undefined)
-  const hasTags = tags.some(({ union, index }) => foreignStrings.length > 0 || findNaming(union).predict(index) === 'never')
+  const hasTags = hasTaggedUnion && (byteStrings.length === 0 || foreignStrings.length > 0)
   const first = foreignStrings[0] ?? byteStrings[0]
   if (first === undefined || (own instanceof Uint8Array && Buffer.compare(own, binary) === 0))
     return { fits: 'same', hasTags, example: '' }
