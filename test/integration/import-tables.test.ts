@@ -64,3 +64,30 @@ it.each([
 ])('reads %j with %j', async (text, flags) => {
   expect((await importFile(text, [...flags, '--dry-run'])).stdout).toContain('Would import 1 record')
 })
+
+const runPiped = (text: string, ...words: string[]) => runCli([...words, '-b', bench.host.bootstrap], text)
+
+it.each([
+  ['id,name\nA-1,Ada\n', ['--key-field', 'id'], 'A-1  {"id":"A-1","name":"Ada"}'],
+  ['key;value\nA-1;x\n', [], 'A-1  x'],
+  ['Region,2023,2024,2025\nNorth,10.5,11,12\n', ['--key-field', 'Region'], 'North  {"Region":"North","2023":10.5,'],
+])('finds the header of %j with %j in a file and in a pipe', async (text, flags, record) => {
+  const piped = await runPiped(text, 'import', '-', '--topic', 'empty', '--dry-run', ...flags)
+  expect(piped.stdout).toContain(record)
+  expect(await importFile(text, [...flags, '--dry-run'])).toEqual(piped)
+})
+
+it('gives advice that works for a line whose escapes jq has removed', async () => {
+  await bench.call('topics.create', { connection: 'local', topic: 'escapes', partitions: 1 })
+  const toLine = (escapes?: string) =>
+    JSON.stringify({ key: null, value: { a: 'é é' }, headers: [], decodedAs: { spelling: { probe: 1, escapes } } })
+  for (const words of [
+    ['produce', 'escapes'],
+    ['import', '-', '--topic', 'escapes'],
+  ]) {
+    const rejected = await runPiped(toLine('unknown'), ...words)
+    expect(rejected).toEqual(failure('del(.decodedAs.spelling.escapes)'))
+    expect(rejected.stderr).not.toContain('--no-encode')
+    expect(await runPiped(toLine(), ...words)).toMatchObject({ status: 0 })
+  }
+})

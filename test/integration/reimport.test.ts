@@ -411,7 +411,7 @@ describe('browse --editable, edited by a tool that rounds numbers', () => {
         return status === 0 ? (await topics.read(topic)).map(toComparable).at(-1) : stderr
       }
       const expected = (schemaId: number, payload: Iterable<number>) => toComparable(toSample(frame(schemaId, payload)))
-      if (schemaType !== 'JSON') expect(await produce(printed, own)).toContain('delete .decodedAs.value')
+      if (schemaType !== 'JSON') expect(await produce(printed, own)).toMatch(/^(?![^]*--no-encode)[^]*delete .decodedAs.value/)
       expect(await produce(line, own)).toEqual(expected(1, encoded('EURO')))
       expect(await produce(edited, own)).toEqual(expected(1, encoded('EUR')))
       const schemaMissing = await produce(line, withoutSchema)

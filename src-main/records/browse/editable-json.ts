@@ -3,7 +3,7 @@
 // as 1.50 into 1.5, `decodedAs.spelling` has its pattern without digits: `#.##`.
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
-import { minifyJson } from '../../shared/json/json-scanner.ts'
+import { forEachToken, minifyJson, parseString } from '../../shared/json/json-scanner.ts'
 import { tryParseJson } from '../../shared/json/try-parse-json.ts'
 import {
   isLarge,
@@ -46,6 +46,25 @@ export function detectEscapes(json: string): Spelling['escapes'] {
   return style === 'plain' ? undefined : style
 }
 
+/** Whether a tool would lose data: jq keeps only the last of two members with one name, and replaces an unpaired surrogate. */
+export function losesDataWhenParsed(json: string): boolean {
+  const openObjects: Set<string | undefined>[] = []
+  let previous = ''
+  let losesData = false
+  forEachToken(json, token => {
+    if (token === '{') openObjects.push(new Set())
+    else if (token === '}') openObjects.pop()
+    else if (token === ':') {
+      const name = parseString(previous)
+      losesData = openObjects.at(-1)?.has(name) === true
+      openObjects.at(-1)?.add(name)
+    } else if (token.includes('\\u')) losesData = /\p{Surrogate}/u.test(parseString(token) ?? '')
+    previous = token
+    return !losesData
+  })
+  return losesData
+}
+
 const spellingSchema = z.object({
   /** For each field with a respelled number, its tag and the pattern of each of its numbers. A pattern is empty if none is needed. */
   numbers: z.array(z.tuple([z.number(), z.array(z.string())])).optional(),
@@ -76,7 +95,7 @@ function findPattern(token: string): string {
   return pattern.replace(/\d/g, '#')
 }
 
-/** Returns the token as it is if the pattern cannot express its value. */
+/** Returns the token as it is if the pattern cannot express its value, or has an exponent and cannot have come from this number. */
 function applyPattern(token: string, pattern: string): string {
   const [, whole, fraction = '', letter, plus, exponentWidth = ''] = /^(#+)(?:\.(#+))?(?:([eE])(\+?)(#+))?$/.exec(pattern) ?? []
   const [, sign = '', digits = '', pointText = '1'] = /^(-?)0\.(\d+)e(-?\d{1,3})$/.exec(normalizeNumber(token)) ?? []
@@ -88,6 +107,7 @@ function applyPattern(token: string, pattern: string): string {
   const mantissa = `${sign}${padded.slice(0, wholeLength)}${padded.length > wholeLength ? '.' : ''}${padded.slice(wholeLength)}`
   const exponentDigits = String(Math.abs(exponent)).padStart(exponentWidth.length, '0')
   const spelled = letter === undefined ? mantissa : `${mantissa}${letter}${exponent < 0 ? '-' : plus}${exponentDigits}`
+  if (letter !== undefined && findPattern(spelled) !== pattern) return token
   return numberLiteral.test(spelled) && normalizeNumber(spelled) === normalizeNumber(token) ? spelled : token
 }
 
@@ -131,15 +151,17 @@ export function restoreSpelling(name: string, json: string, spellingJson: string
   const { numbers = [], escapes = 'plain' } = name === 'value' ? parsed.data : {}
   if (escapes === 'unknown')
     throw new Error(
-      'the escapes in the value’s strings cannot be restored. To write it anyway, delete .decodedAs.spelling.escapes',
+      'the escapes in the value’s strings cannot be restored. To write the same text without them, add del(.decodedAs.spelling.escapes) to the jq filter',
     )
   const takePattern = createPatternSource(`.${name}`, json, new Map(numbers))
   return replaceLiterals(`.${name}`, escapeStringsOutsideMarkers(json, escapes), (path, token) => {
     if (!numberLiteral.test(token)) return undefined
     const pattern = takePattern(path)
-    if (!hasExponent(pattern) && isPrintedDouble(token))
+    const spelled = applyPattern(token, pattern)
+    const staysFloat = hasExponent(pattern) && hasExponent(spelled)
+    if (!staysFloat && isPrintedDouble(token))
       throw new Error(`${path} is ${token}, which may have been rounded. Write it with all its digits, as {"$number":"DIGITS"}`)
-    return applyPattern(token, pattern)
+    return spelled
   })
 }
 

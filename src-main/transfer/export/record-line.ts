@@ -13,7 +13,14 @@ import { toBuffer } from '../../formats/decoders/value-text.ts'
 import { isCompactJson } from '../../formats/json/json-bytes.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { describeLine, describePart, type PartDescription } from '../../records/browse/describe-line.ts'
-import { detectEscapes, formatSpelling, numberMarker, protectNumbers, type Spelling } from '../../records/browse/editable-json.ts'
+import {
+  detectEscapes,
+  formatSpelling,
+  losesDataWhenParsed,
+  numberMarker,
+  protectNumbers,
+  type Spelling,
+} from '../../records/browse/editable-json.ts'
 import { base64Mark } from '../csv-text.ts'
 import type { LineBuffer } from './line-buffer.ts'
 import { csvText } from '../../shared/csv/csv-cell.ts'
@@ -152,6 +159,10 @@ function writeEditableJson(
     if (needsBytes) return void writeBase64Object(out, bytes)
     out.text(JSON.stringify(text))
     return description ?? (text.includes(numberMarker) ? { decodedAs: 'text' } : undefined)
+  }
+  if (losesDataWhenParsed(written)) {
+    out.text(JSON.stringify(written))
+    return description
   }
   const { json, numbers } = protectNumbers(written)
   if (part !== 'value') {

@@ -146,7 +146,7 @@ const messagesTableProblem =
 const messagesTableLosses =
   'From the Messages table, an empty value becomes a tombstone, an empty key becomes no key, and several headers become one.'
 
-async function readFirstChunk(file: TextFile): Promise<string> {
+export async function readFirstChunk(file: TextFile): Promise<string> {
   for await (const { utf8 } of file.pieces()) if (utf8.length > 0) return utf8.toString()
   return ''
 }

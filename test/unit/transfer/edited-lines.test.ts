@@ -165,7 +165,7 @@ it('rejects a large number that an edit adds, unless it is quoted', async () => 
 it('rejects escapes that it cannot restore, but only after a tool has removed them', async () => {
   const value = String.raw`{"a":"\u0041"}`
   expect(await read(print({ value }))).toMatchObject({ value })
-  expect(await read(editRounding(print({ value })))).toContain('delete .decodedAs.spelling.escapes')
+  expect(await read(editRounding(print({ value })))).toContain('del(.decodedAs.spelling.escapes)')
 })
 
 it.each<Parts>([
@@ -186,4 +186,30 @@ it.each<Parts>([
 it('rejects a field that is set in undecoded bytes', async () => {
   const line = editRounding(print({ value: undecodable }), it => (it.value['currency'] = 'EUR'))
   expect(await read(line)).toContain('“currency” cannot be set in bytes that were not decoded')
+})
+
+it.each(['{"a":1,"a":2}', '[{"b": {"a":1.0, "c":{}, "\\u0061":2}}]', '{"a":"\\udc00"}', '{"\\ud800":1}'])(
+  'prints %s as a string, because jq would lose a part of it',
+  async json => {
+    const parts = { key: json, value: json, headers: [json] }
+    expect(JSON.parse(print(parts))).toMatchObject({ key: expect.any(String), value: expect.any(String) })
+    expect(await read(editRounding(print(parts)))).toEqual(parts)
+  },
+)
+
+it('keeps a value editable if its names only repeat in other objects, and its surrogates are paired', () => {
+  const value = String.raw`{"b":{"a":1},"a":[{"a":"a"},{"a":"\ud83d\ude00"}]}`
+  expect(print({ value })).toContain(`"value":${value}`)
+})
+
+it('does not give an exponent to a number that has replaced another', async () => {
+  const replace = (number: number) => read(editRounding(print({ value: '{"e":1e3,"f":1e3}' }), it => (it.value['e'] = number)))
+  expect(await replace(250)).toMatchObject({ value: '{"e":250,"f":1e3}' })
+  expect(await replace(Number(id))).toContain('may have been rounded')
+})
+
+it('keeps the spelling of a shortened array only if all of its numbers shared it', async () => {
+  const shorten = (value: string) => read(editRounding(print({ value }), it => (it.value['list'] as number[]).shift()))
+  expect(await shorten('{"list":[1.50,2]}')).toMatchObject({ value: '{"list":[2]}' })
+  expect(await shorten('{"list":[1.50,2.00]}')).toMatchObject({ value: '{"list":[2.00]}' })
 })

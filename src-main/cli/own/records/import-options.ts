@@ -1,14 +1,19 @@
 // The options of the `import` command, and how they become the request that the import dialog would send.
 import { resolve } from 'node:path'
+import { openTextFile } from '../../../base/files/text-file.ts'
 import { topicName } from '../../../contract/calls/common.ts'
 import { textEncodings } from '../../../contract/text-encodings.ts'
 import { isTimeZone } from '../../../contract/time-zones.ts'
 import type { ImportParseOptions } from '../../../contract/views/transfer.ts'
+import { findLayout, headerNames, looksLikeHeader } from '../../../shared/csv/table.ts'
 import { guessImportFormat } from '../../../shared/import-format.ts'
+import { isJson } from '../../../shared/json/json-scanner.ts'
 import { formatQuotedList } from '../../../shared/text/lists.ts'
 import type { ImportJob } from '../../../transfer/import/import.ts'
+import { countKnownNames } from '../../../transfer/import/known-fields.ts'
 import { openRecordFile } from '../../../transfer/import/open-record-file.ts'
 import type { RecordFile } from '../../../transfer/import/record-file.ts'
+import { readFirstChunk } from '../../../transfer/import/table-file.ts'
 import { avroJsonOption } from './avro-json-option.ts'
 import { partitionerOption } from './partitioner-option.ts'
 import type { CommandContext } from '../../shell/command.ts'
@@ -100,6 +105,33 @@ const wholeValue = { key: null, value: 'whole', headers: null, partition: null, 
 
 export const listChosenFields = (given: ImportCommandContext['given']): string[] =>
   fieldOptions.flatMap(option => given[option] ?? [])
+
+/** Reads the start of the input as a table. */
+async function readFirstRow({ path, reading }: FileImportRequest) {
+  const start = await readFirstChunk(await openTextFile(path, { encoding: reading.encoding ?? undefined }))
+  const { head } = findLayout(start, countKnownNames, reading.separator ?? undefined)
+  return { start, head, names: head === null ? [] : headerNames(head) }
+}
+
+/** A pipe has no extension, so it is a table if it starts with column names instead of JSON. */
+export async function withPipedFormat({ given }: ImportCommandContext, request: FileImportRequest): Promise<FileImportRequest> {
+  if (given.format !== undefined || request.format !== 'jsonl') return request
+  const { start, head, names } = await readFirstRow(request)
+  const firstLine = /\S.*/.exec(start)?.[0] ?? ''
+  if (/^[{[]/.test(firstLine) || isJson(firstLine)) return request
+  const hasHeader = (names.length > 1 && looksLikeHeader(head)) || listChosenFields(given).some(name => names.includes(name))
+  const hasTableOption = given.separator !== undefined || given['header-row'] !== undefined
+  return hasHeader || hasTableOption ? { ...request, format: 'csv' } : request
+}
+
+/** An option that names a cell of the first row proves that it is the header. Repeated names would be changed, so they need --header-row. */
+export async function withNamedHeader({ given }: ImportCommandContext, request: FileImportRequest): Promise<FileImportRequest> {
+  const chosenNames = listChosenFields(given)
+  if (request.format !== 'csv' || request.reading.hasNames !== null || chosenNames.length === 0) return request
+  const names = (await readFirstRow(request)).names.filter(name => name !== '')
+  const isHeader = chosenNames.some(name => names.includes(name)) && new Set(names).size === names.length
+  return isHeader ? { ...request, reading: { ...request.reading, hasNames: true } } : request
+}
 
 /** Completes the fields that the options name with the detected ones, and warns about those that are left out. */
 export async function withChosenFields(

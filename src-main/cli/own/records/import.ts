@@ -28,6 +28,8 @@ import {
   listChosenFields,
   suggestHeaderRow,
   withChosenFields,
+  withNamedHeader,
+  withPipedFormat,
 } from './import-options.ts'
 import { spoolIfPiped } from './import-spool.ts'
 import { runStoppable } from './stoppable-run.ts'
@@ -76,7 +78,8 @@ async function readRequest(context: ImportCommandContext): Promise<FileImportReq
     throw new CommandFailure(
       `${path === parsed.path ? path : 'the input'} is an archive: unpack it, or use brokerbench open if it is a bundle`,
     )
-  return await withChosenFields(context, { ...parsed, path })
+  const request = path === parsed.path ? parsed : await withPipedFormat(context, { ...parsed, path })
+  return await withChosenFields(context, await withNamedHeader(context, request))
 }
 
 const reject = ({ given }: ImportCommandContext, reason: string, hints: readonly string[]): CommandFailure =>

@@ -127,9 +127,11 @@ export class TopicEncoder {
       const check = envelopes?.byteChecks?.[this.#part]
       const isChecked = choice.kind === 'known' && choice.isOriginalSchema === true && check !== undefined
       if (!isChecked || passesCheck(encoded.bytes, check)) return restoreSpacing(encoded, exportedText, check)
-      throw badInput(
-        `encoding the ${this.#part} does not give its original bytes, because its serializer has ordered or padded the fields differently`,
-        `For the exact bytes, copy the record or export it as raw. To write the same fields anyway, as after an edit, delete .decodedAs.${this.#part} from the line.`,
+      throw withLineSchemaHint(
+        badInput(
+          `encoding the ${this.#part} does not give its original bytes, because its serializer has ordered or padded the fields differently`,
+        ),
+        `To write the same fields anyway, as after an edit, delete .decodedAs.${this.#part} from the line. For the exact bytes, copy the record or export it as raw.`,
       )
     }
     if (!isText(bytes)) return undefined

@@ -286,6 +286,12 @@ describe('formats', () => {
     expect(await admitAvro({ url, records: jsonRecords }, { audience: 'test' })).toBe('000000000102')
   })
 
+  it('rejects JSON with a schema id in a header among plain JSON', async () => {
+    const { url } = await mockRegistry([{ ...ownSubject, subject: 'orders-value', schemaType: 'JSON', schema: '{}' }])
+    const gate = await openGate({ url, records: jsonRecords })
+    expect(await admitValue(gate, '{"n":4}', { headers: [{ key: '__value_schema_id', value: framed(1) }] })).toBe('poison')
+  })
+
   it('rejects text among schema ids if the connection has no registry', async () => {
     expect(await admitValue(await openGate({ records: avroRecords }), '{"n":1}')).toBe('poison')
   })
