@@ -378,7 +378,7 @@ describe('poison records', () => {
 
   it.each(['202', '202..202', '202..'])('are marked if they are selected by the offsets %s', async offsets => {
     const { stdout } = await runHere(['browse', 'broken', '--json', '--partition', '0', '--offsets', offsets])
-    expect(stdout.split('\n')[0]).toMatch(/"offset":202,.*"poison":"The value is not valid JSON/)
+    expect(stdout.split('\n')[0]).toMatch(/"offset":202,.*"poison":"The value is not valid JSON[^:]*\."/)
   })
 
   it('are found even if all of the newest records are poison', async () => {

@@ -86,10 +86,14 @@ function createFormat(
     const found = { topic: decoding.topic, partition, record, origin }
     if (style === 'values') return formatValue(found, decoding, onFailure)
     const judged = poison === undefined ? addPoisonReason(found) : { ...found, poison }
-    const line = formatRecord(judged, decoding, style === 'json', onFailure)
+    const line = formatRecord(style === 'json' ? withoutPoisonDetail(judged) : judged, decoding, style === 'json', onFailure)
     return style === 'headers' && record.headers.length > 0 ? `${line}  headers: ${formatHeaders(record, decoding)}` : line
   }
 }
+
+/** The detail after the colon can quote a field, which would stay in the line after that field is deleted. */
+const withoutPoisonDetail = <Found extends { readonly poison?: string }>(found: Found): Found =>
+  found.poison === undefined ? found : { ...found, poison: found.poison.replace(/: .*/s, '.') }
 
 /** As in an export, a damaged record has no line. The coverage reports it. */
 function createEditableCollector(origin: OpenTopic, { order }: LineSettings): Collector<BrowsedLines> {
