@@ -45,6 +45,15 @@ it.each([
   expect([piped, await importFile(text, flags)]).toEqual([failure('has no records'), failure('has no records')])
 })
 
+it('does not take a table that is named like text for plain lines, if a flag asks for its rows', async () => {
+  const path = join(folder, 'table.txt')
+  writeFileSync(path, 'sku\tqty\nS1\t3\n')
+  const run = (...flags: string[]) =>
+    runCli(['import', path, '-b', bench.host.bootstrap, '--topic', 'empty', '--whole-value', '--dry-run', ...flags])
+  expect((await run()).stderr).toContain('add --format csv')
+  expect((await run('--format', 'csv')).stdout).toContain('1 record')
+})
+
 it.each(['size', 'offset', 'topic', 'Broker'])('does not drop the column %s', async name => {
   expect(await importFile(`key,${name},value\nS1,7,10\n`, [])).toEqual(failure(`“${name}” would be left out`))
 })

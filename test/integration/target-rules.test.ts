@@ -49,13 +49,13 @@ afterAll(async () => {
 })
 
 it('copies and imports no schema ids into a topic of plain JSON', async () => {
-  await fill('payments.json', ['{"n":1}', '{"n":2}', '{"n":3}'])
+  await fill('payments.json', ['{"n":1}'])
   const file = join(folder, 'payments.jsonl')
   writeFileSync(file, (await run('browse', 'payments', '--editable')).stdout)
   const copy = ['copy', 'payments', '--to-topic', 'payments.json']
   for (const words of [copy, [...copy, '--no-schemas'], ['import', file, '--topic', 'payments.json']])
     expect(await run(...words)).toMatchObject({ status: 1, stderr: expect.stringMatching(/plain\s+JSON[^]*--no-encode/) })
-  expect(await contentOf(side, 'payments.json')).toHaveLength(3)
+  expect(await contentOf(side, 'payments.json')).toHaveLength(1)
   expect((await run(...copy, '--no-encode')).status).toBe(0)
   expect(await listSubjects()).not.toContain('payments.json-value')
 })

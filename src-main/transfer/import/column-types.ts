@@ -251,8 +251,8 @@ class Column {
       const number = withPoint ?? withComma
       if (number !== undefined) return number
     }
-    if (kinds.includes('boolean') && /^(?:true|yes|1)$/i.test(text)) return 'true'
-    if (kinds.includes('boolean') && /^(?:false|no|0)$/i.test(text)) return 'false'
+    if (kinds.includes('boolean') && /^(?:t|true|yes|1)$/i.test(text)) return 'true'
+    if (kinds.includes('boolean') && /^(?:f|false|no|0)$/i.test(text)) return 'false'
     if (kinds.includes('nested') && /^[[{]/.test(text) && isJson(text)) return minifyJson(text)
     if (/^null$/i.test(text)) return 'null'
     this.#firstMisfit ??= { line, text }

@@ -153,6 +153,10 @@ export async function withChosenFields(
     const problem = `the file has no field or column “${missingName}”: it has ${found}`
     throw new UsageFailure([problem, ...suggestHeaderRow(given, file)].join('. '))
   }
+  if (request.format === 'text' && given.format === undefined)
+    throw new UsageFailure(
+      'the file is read as plain lines, which have no fields: add --format csv, or --format text to keep that',
+    )
   const detected = file.reading.fields ?? wholeValue
   const defaults = given['whole-value'] && detected.value !== 'whole' ? wholeValue : detected
   const valueField = given['value-field']

@@ -274,9 +274,11 @@ async function findFacts(check: WriteCheck, context: MismatchContext, options: P
   // Plain records overrule a subject that they don't use, unless its JSON Schema describes them.
   const describesRecords = subject.latest?.type === 'JSON' && expected.kind === 'json'
   const isSubjectBinding = subject.latest !== undefined && (describesRecords || !(hasEstablishedFormat && isMostlyText))
+  // Without a subject, even a single record is all the evidence there is.
+  const showsJson = expected.kind === 'json' && (hasEstablishedFormat || subject.latest === undefined)
   return {
     hasSchema: canEncodeWithSchema || missingSchema !== undefined || isSubjectBinding,
-    isPlainJson: !options.isTest && expected.kind === 'json' && hasEstablishedFormat && !(await check.usage.hasDeadLetters()),
+    isPlainJson: !options.isTest && showsJson && !(await check.usage.hasDeadLetters()),
     rejectsText,
     encoding: canEncodeWithSchema ? 'schema' : defaultEncoding !== undefined && hasEstablishedFormat ? 'schemaless' : undefined,
     missingSchema,
