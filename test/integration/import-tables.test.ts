@@ -13,7 +13,11 @@ beforeAll(async () => {
   bench = await openLocalWorkbench(folder, { brokers: 1, port: await freePortRun(1) })
   await bench.start()
   for (const topic of ['empty', 'filled']) await bench.call('topics.create', { connection: 'local', topic, partitions: 1 })
-  await bench.call('records.produce', { connection: 'local', topic: 'filled', value: { text: '{"total":5}', encoding: 'text' } })
+  await bench.call('records.produce', {
+    connection: 'local',
+    topic: 'filled',
+    value: { text: '{"total":5,"paid":true}', encoding: 'text' },
+  })
 })
 afterAll(async () => {
   await bench.close()
@@ -52,6 +56,11 @@ it('does not take a table that is named like text for plain lines, if a flag ask
     runCli(['import', path, '-b', bench.host.bootstrap, '--topic', 'empty', '--whole-value', '--dry-run', ...flags])
   expect((await run()).stderr).toContain('add --format csv')
   expect((await run('--format', 'csv')).stdout).toContain('1 record')
+})
+
+it('reads PostgreSQL’s t and f for a field of booleans', async () => {
+  const { stdout } = await importFile('id,paid\nA-1,t\nA-2,f\n', ['--key-field', 'id', '--dry-run'], 'filled')
+  expect(stdout).toMatch(/"paid":true[^]*"paid":false/)
 })
 
 it.each(['size', 'offset', 'topic', 'Broker'])('does not drop the column %s', async name => {
